@@ -121,7 +121,8 @@ impl Election {
             match self.write(lease.clone()).await {
                 // Somebody else has written or deleted the Lease.
                 Err(kube::Error::Api(status)) if matches!(status.code, 404 | 409) => {}
-                // Nothing was written, so keep the Lease: a GET before the next renewal could be throttled beyond the deadline.
+                // The API server has not applied the write, so keep our copy of the Lease for the next renewal. Without the copy,
+                // that renewal would need a GET first, which could be throttled until our leadership has expired.
                 Err(kube::Error::Api(status)) if matches!(status.code, 429 | 503) => {
                     self.written = self.is_within_deadline(Instant::now()).then_some(lease);
                     return Err(kube::Error::Api(status));

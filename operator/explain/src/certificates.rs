@@ -82,8 +82,8 @@ pub fn leaf(chain: &[u8]) -> Result<Leaf, String> {
     Ok(Leaf { der, until: until.unwrap_or(Timestamp::MAX) })
 }
 
-/// Returns whether a listener was made for a host whose Ingresses all have no `tls`. ingress-nginx serves such a host over HTTPS
-/// too, with a certificate that is not meant for it.
+/// Returns whether a listener was generated for an Ingress host for which no Ingress asks for TLS. Like ingress-nginx, Postern
+/// serves such a host over HTTPS too, with a default certificate that need not be valid for the host.
 pub fn is_unasked(input: &Input, listener: &str) -> bool {
     let Some(host) = ListenerParts::of(listener).host else { return false };
     let specs = input.snapshot.objects.ingresses.values().filter_map(|ingress| ingress.spec.as_ref());

@@ -79,7 +79,7 @@ pub fn subject(&Conditions { kind, namespace, name, part, .. }: &Conditions<'_>)
     match part {
         Part::Whole => format!("{kind} {object}"),
         Part::Listener(listener) => format!("{kind} {object} listener {listener}"),
-        // A policy without a target reports on itself.
+        // A policy without a target names itself as the ancestor in its status, so there is no parent to add.
         Part::Parent(parent) if parent.kind == kind && parent.name == name => format!("{kind} {object}"),
         Part::Parent(parent) => format!("{kind} {object} on {}", parent_name(parent, namespace)),
     }
@@ -97,7 +97,8 @@ pub fn causes(
             of.conditions.iter().filter(|it| is_unhealthy(it) && is_cause(&of, it)).map(|it| (of, it)),
         );
     }
-    // Each route repeats a broken policy that it inherits. One is enough, and none if the policy itself is among the causes.
+    // Every route that inherits an invalid policy has the same condition about it. Keep one of these conditions, or none if the
+    // policy's own condition is listed already.
     let guards = all.iter().filter(|(of, _)| GUARD_KINDS.contains(&of.kind));
     let guards =
         BTreeSet::from_iter(guards.map(|(of, _)| format!("{} `{}/{}`", of.kind, of.namespace, of.name)));
@@ -111,7 +112,7 @@ pub fn causes(
 
 /// Returns whether a condition says what is wrong, instead of pointing to another condition.
 fn is_cause(of: &Conditions<'_>, condition: &Condition) -> bool {
-    // A listener waits for its Gateway, whose own condition says so.
+    // A listener is `Pending` because of its Gateway, whose own condition has the cause.
     let is_waiting = matches!(of.part, Part::Listener(_)) && condition.reason == "Pending";
     !is_waiting && !leads_elsewhere(&condition.message)
 }

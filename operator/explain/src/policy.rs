@@ -17,8 +17,8 @@ pub fn entries(input: &Input, gateway: Option<&ObjectKey>) -> Result<Vec<Entry>,
     Ok(entries)
 }
 
-/// Keeps what a policy or an HTTPFilter, named `namespace/name`, has a part in. Joins the entries of a rule whose listeners
-/// differed only in other settings.
+/// Keeps only the entries and settings in which one policy or HTTPFilter, named `namespace/name`, is involved. Entries of the
+/// same rule that are equal after that are merged into one, with the listeners of all.
 pub fn affected_by(mut entries: Vec<Entry>, kind: Kind, name: &str) -> Vec<Entry> {
     entries.iter_mut().for_each(|entry| narrow(kind, name, &mut entry.applied));
     entries.retain(|entry| !entry.applied.is_empty());
@@ -35,7 +35,7 @@ pub fn affected_by(mut entries: Vec<Entry>, kind: Kind, name: &str) -> Vec<Entry
     joined
 }
 
-/// Removes everything that a policy or an HTTPFilter has no part in.
+/// Removes from `Applied` all settings, filters, checks and limits in which the named policy or HTTPFilter is not involved.
 fn narrow(kind: Kind, policy: &str, Applied { settings, backends, filters, access, limits }: &mut Applied) {
     limits.retain(|it| kind == Kind::RateLimitPolicy && *it.policy() == policy);
     let is_asked = |name: &String| kind == Kind::AccessPolicy && *name == policy;

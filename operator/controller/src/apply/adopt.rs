@@ -37,7 +37,7 @@ impl Applier {
         let resources = cluster.resources.get(kind).zip(cluster.resources.get(owner.kind.as_str()));
         let Some((resource, of_owner)) = resources else { return Ok(false) };
         let api = self.api(resource, &key.namespace);
-        // The watch keeps no managed fields, and may lag.
+        // Read the object from the API server: the watched copy has no `managedFields`, and may be outdated.
         let Some(object) = api.get_metadata_opt(&key.name).await.map_err(failed)? else { return Ok(false) };
         let metadata = object.metadata;
         if metadata.owner_references.iter().flatten().any(|present| present.uid == owner.uid) {
@@ -46,7 +46,8 @@ impl Applier {
         if !self.may_adopt(&metadata, owner) {
             return Err(ApplyError::Foreign);
         }
-        // The watch of owners may lag, too. An object that is given back to an owner that has just orphaned it would be deleted.
+        // Read the owner from the API server too. If it was just deleted with `--cascade=orphan`, adopting the object again would
+        // make Kubernetes delete it.
         let live = self.api(of_owner, &key.namespace).get_metadata_opt(&owner.name).await.map_err(failed)?;
         let live = live.map(|it| it.metadata).filter(|it| it.deletion_timestamp.is_none());
         if live.and_then(|it| it.uid).as_ref() != Some(&owner.uid) {
@@ -66,10 +67,10 @@ impl Applier {
     }
 }
 
-/// Returns `managedFields` that take all fields from the tool that restored an object; `None` if our apply is still listed.
+/// Returns new `managedFields` for a restored object, in which the restoring tool owns no field; `None` if our apply is listed.
 ///
-/// The creator of an object manages all of its fields, and an apply removes no field that another manager shares: the port of a
-/// removed listener would stay open. The list cannot be empty, or the API server would give all fields to a placeholder.
+/// The tool that creates an object owns all its fields, and our apply cannot remove a field that another manager also owns: the
+/// port of a removed listener would stay open. An empty list would make the API server give all fields to a placeholder.
 fn released_fields(metadata: &ObjectMeta, api_version: &str) -> Option<Value> {
     let entries = || metadata.managed_fields.iter().flatten();
     if entries().any(|it| it.manager.as_deref() == Some(MANAGER) && it.operation.as_deref() == Some("Apply"))

@@ -52,7 +52,7 @@ impl Budgets {
             !self.shortages.is_overdue(key) && !others.is_some_and(|others| is_selected(deployment, others))
         });
         self.allowed = allowed.map(|(key, _)| key.clone()).collect();
-        // The watch keeps too little of a restored budget to tell whether it was a default.
+        // A budget without an owner, as after a restore, counts as a default one: the watch drops the annotation that would tell.
         let defaults = cluster.managed_of(KIND, None).filter(|(_, budget)| {
             has(budget, DEFAULT_BUDGET_ANNOTATION) || orphaned_by(&budget.metadata).is_some()
         });

@@ -60,7 +60,7 @@ impl Controllers {
         let Some(feed) = self.0.get_mut(kind) else { return };
         let object = feed.name(key);
         feed.store.apply_watcher_event(&Event::Apply(object.clone()));
-        // The controller lives as long as its feed is used.
+        // Sending cannot fail: the receiving kube-runtime controller lives for as long as `trigger` is called.
         let _ = feed.triggers.unbounded_send(object);
     }
 

@@ -36,7 +36,8 @@ impl Applier {
         })
     }
 
-    /// Returns whether a Deployment or DaemonSet has got the image of this release. A webhook may have rewritten it to a mirror.
+    /// Returns whether a Deployment or DaemonSet already has the image of this release. The revision annotation counts too,
+    /// because a webhook may have rewritten the image to that of a mirror.
     pub(super) fn has_image(&self, present: &ManagedObject) -> bool {
         let image = self.infrastructure.image.as_str();
         annotation(&present.metadata, REVISION_ANNOTATION) == Some(image)

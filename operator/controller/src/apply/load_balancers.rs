@@ -29,7 +29,7 @@ const TURN: Duration = Duration::from_secs(2 * 60);
 #[derive(Default)]
 pub struct LoadBalancers {
     known: BTreeMap<ObjectKey, Known>,
-    /// When the recent change of each Gateway's Service stops counting against the limit on concurrent changes.
+    /// For each Gateway whose Service has just changed, the time until which it counts against the limit on concurrent changes.
     turns: BTreeMap<ObjectKey, Instant>,
 }
 
@@ -37,7 +37,8 @@ struct Known {
     own: OwnInputs,
     /// The workload whose Service may be written.
     permitted: Option<Arc<Workload>>,
-    /// Whether the Service may be written because of an edit of the Gateway itself.
+    /// Whether the pending change of the Service comes from an edit of the Gateway itself, and so need not wait for other
+    /// Gateways.
     has_own_edit: bool,
     waiting_since: Option<Instant>,
 }
@@ -60,7 +61,8 @@ struct Due<'a> {
     since: Instant,
     /// Whether the pods get their new revision now. The Service cannot wait then: pods may need it, as for the PROXY protocol.
     goes_with_pods: bool,
-    /// Whether the pods wait for their new revision. The Service then has to wait too, since it may depend on that revision.
+    /// Whether the Gateway's Deployment still waits for its turn to roll out. The Service then has to wait too, since its change
+    /// may need the new pods.
     waits_for_pods: bool,
 }
 
@@ -99,7 +101,8 @@ impl LoadBalancers {
         self.turns.values().copied().min()
     }
 
-    /// Returns the Service of a Gateway if its change has to queue with those of other Gateways, and otherwise permits the write.
+    /// Returns a Gateway's Service if its change has to queue behind the changes of other Gateways' Services. Otherwise records
+    /// that the Service may be written, and returns `None`.
     fn due<'a>(
         &mut self,
         cluster: &ClusterState,
@@ -124,7 +127,8 @@ impl LoadBalancers {
             .as_ref()
             .is_some_and(|it| Arc::ptr_eq(it, workload) || it.service == workload.service);
         let waits_for_pods = rollouts.turn(&key(workload.pods().1)) != Turn::Now;
-        // The pods can lose their place in the rollout before they are updated, and the Service must not go ahead of them then.
+        // A Service that was allowed to change loses that permission if its Deployment has to queue for the rollout again: the
+        // Service must not change before its pods.
         let has_turn = (is_permitted || self.turns.contains_key(name)) && !waits_for_pods;
         known.has_own_edit = is_own_edit || known.has_own_edit && is_permitted;
         if known.has_own_edit || has_turn || !needs_turn(cluster, gateway, service) {

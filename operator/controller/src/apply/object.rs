@@ -238,7 +238,7 @@ pub fn objects(workload: &Workload, ca: Option<&str>) -> Vec<DesiredObject> {
     objects.extend(services.map(|service| desired_object("Service", "v1", json!(service))));
     let policy = workload.network_policy.as_ref();
     objects.extend(policy.map(|it| desired_object("NetworkPolicy", "networking.k8s.io/v1", json!(it))));
-    // A pod that starts before its ConfigMap exists waits a long time for the volume.
+    // Create no pods before the ConfigMap with the CA: a pod that starts without it waits a long time for the volume.
     if ca.is_some() {
         objects.push(match &workload.daemon_set {
             Some(daemon_set) => desired_object("DaemonSet", "apps/v1", json!(daemon_set)),
@@ -287,7 +287,8 @@ fn changes_cluster_ip(present: &Value, desired: &Value) -> bool {
     desired["kind"] == "Service" && (is_headless(present) != is_headless(desired) || is_another)
 }
 
-/// Returns the immutable field whose change requires recreating an object. Pods behind an existing Service have another selector.
+/// Returns the name of an immutable field that `desired` changes, so that the object has to be recreated. The selector of a
+/// Deployment changes when its Gateway starts or stops using an existing Service instead of a generated one.
 fn immutable_change(present: &Value, desired: &Value) -> Option<&'static str> {
     let is_shared = |object: &Value| object["spec"]["selector"]["matchLabels"][GATEWAY_LABEL].is_string();
     if desired["kind"] == "Deployment" && is_shared(present) != is_shared(desired) {

@@ -53,8 +53,8 @@ pub struct Planner {
 }
 
 impl Planner {
-    /// Publishes what each Gateway, XBackend and GatewayClass may do, and triggers the reconciliations that are affected. Unless
-    /// `is_forced`, that is only decided again if a workload or a managed object has changed.
+    /// Decides what each Gateway, XBackend and GatewayClass may do, publishes these orders, and triggers the affected
+    /// reconciliations. Unless `is_forced`, the previous orders are kept if no workload or managed object has changed.
     pub fn follow(
         &mut self,
         applier: &Applier,
@@ -69,7 +69,7 @@ impl Planner {
             .as_ref()
             .filter(|it| !is_forced && it.ca == ca && has_same_workloads(&it.desired, &desired));
         if let Some(same) = same {
-            // Replace the desired state anyway: the older one would keep deleted objects in memory.
+            // Keep the orders, but store the new desired state: the old one would keep deleted objects in memory.
             state.orders = Some(Arc::new(Orders { desired, ca, by_owner: Arc::clone(&same.by_owner) }));
             return;
         }
@@ -165,7 +165,7 @@ impl Planner {
 
     /// Exports how many Gateways wait for their rollout, and logs once which Deployment blocks them.
     fn report(&mut self, applier: &Applier, rollouts: &Queue, waiting_services: &BTreeSet<ObjectKey>) {
-        // The pods and the Service of a Gateway have the same name.
+        // A Gateway's Deployment and Service have the same name, so the union counts each Gateway once.
         let waiting = i64::try_from(rollouts.waiting.union(waiting_services).count()).unwrap_or(i64::MAX);
         applier.telemetry.waiting_rollouts.set(waiting);
         if let Some(failed) =
@@ -205,9 +205,10 @@ fn changed_owners(before: &Orders, after: &Orders) -> Option<BTreeSet<ObjectRef>
     Some(changed)
 }
 
-/// Returns whether workloads and the cluster objects that they are compared with are unchanged, as after a route change.
+/// Returns whether the desired workloads and their objects in the cluster are unchanged, as they are after an edit of a route.
 ///
-/// Each edit of a Gateway or of parameters counts, or [`LoadBalancers`] would attribute a later change of the class to it.
+/// Any edit of a Gateway or of parameters counts as a change, even if the workload stays the same. [`LoadBalancers`] has to see
+/// the edit now, or it would mistake the next class-wide change of the Service for the result of that edit.
 fn has_same_workloads(before: &DesiredState, after: &DesiredState) -> bool {
     let (old, new) = (&before.cluster, &after.cluster);
     let mut plans = before.translation.plans.changes(&after.translation.plans);

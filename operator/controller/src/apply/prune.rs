@@ -121,8 +121,9 @@ impl Applier {
         (!is_needed).then_some(Cause::Unneeded)
     }
 
-    /// Returns the Gateway that an object without an owner belongs to, if its workload does not need the object. A restored
-    /// autoscaler or NetworkPolicy would otherwise go on to act on the pods.
+    /// Returns the Gateway for which an ownerless object was generated, if the Gateway's workload no longer needs the object.
+    /// Such objects are pruned, because an autoscaler or NetworkPolicy that was restored from a backup would still act on the
+    /// pods.
     fn owner_of_leftover<'a>(
         &self,
         desired: &'a DesiredState,
@@ -182,7 +183,8 @@ impl Applier {
     ) -> bool {
         let found = cluster.resources.get(kind).zip(cluster.managed.get(name));
         let Some((resource, object)) = found else { return true };
-        // The operator's admission policy lets it delete only objects that have an owner.
+        // Adopt an ownerless object first: the admission policy that restricts the operator lets it delete only objects with an
+        // owner.
         if let Cause::Leftover(owner) = cause
             && !matches!(self.adopt(cluster, name, owner).await, Ok(true))
         {
@@ -202,8 +204,9 @@ impl Applier {
     }
 }
 
-/// Returns whether a Gateway has its own Service and a ready pod under the name for its present class. Objects that are restored
-/// with the name for an earlier class are duplicates then, and adopting one in order to delete it cannot rename the workload.
+/// Returns whether a Gateway has a Service and a ready pod named `<gateway>-<class>`, with its current class. Restored objects
+/// that are named after an earlier class are then duplicates. They can be adopted in order to delete them, without the workload
+/// taking on their name.
 fn runs_under_usual_name(desired: &DesiredState, key: &ObjectKey) -> bool {
     let Some(gateway) = desired.cluster.objects.gateways.get(key) else { return false };
     let name =

@@ -21,7 +21,8 @@ use crate::translate::daemon_sets::POD_KINDS;
 use crate::translate::names::outdated_bundle;
 use crate::watch::ClusterState;
 
-/// Asks for a retry: a write has failed, or the watch has not shown it. An object deleted right after creation causes no event.
+/// Asks for a retry of the reconciliation: a write has failed, or the watch has not shown it yet. Waiting for a watch event is
+/// not enough, because an object that is deleted right after its creation may cause none.
 #[derive(Debug, thiserror::Error)]
 #[error("some objects are not known to be as desired")]
 pub struct Unfinished;
@@ -74,12 +75,14 @@ impl Applier {
     pub(super) fn retry(&self, owner: ObjectRef) -> Action {
         let (now, mut state) = (Instant::now(), lock(&self.state));
         let attempts = state.attempts.entry(owner).or_default();
-        // A reconciliation that a change has started does not lengthen the delay, or a busy Gateway would soon reach the maximum.
+        // Count only runs whose retry was due. If runs that changes trigger counted too, a busy Gateway would soon reach the
+        // longest delay.
         if attempts.retry_at.is_some_and(|at| at <= now) {
             attempts.retries = attempts.retries.saturating_add(1);
         }
         let mut at = now + RETRY_BACKOFF.delay(attempts.retries);
-        // An object that was deleted right after its creation must not wait for the backoff of earlier failures.
+        // Retry no later than when the watch should show the objects just created. One that was deleted at once is then recreated
+        // without the long backoff from earlier failures.
         at = attempts.appear_by.filter(|by| *by > now).map_or(at, |by| by.min(at));
         attempts.retry_at = Some(at);
         Action::requeue(at - now)
@@ -177,7 +180,8 @@ impl Applier {
         let before = self.errors.borrow().get(owner).cloned();
         let (is_done, found) = self.messages(owner, results, before.as_ref());
         let found = Some(found).filter(|found| !found.is_empty());
-        // The lock keeps the planner from forgetting the owner in between.
+        // Hold the lock until the errors are stored, or the `Planner` could drop the owner in between and leave its errors
+        // behind.
         let state = lock(&self.state);
         if found != before && state.orders.as_ref().is_some_and(|orders| orders.by_owner.contains_key(owner))
         {
@@ -226,7 +230,8 @@ impl Applier {
                     "{kind} `{object}` exists and does not belong to this {}: delete or rename it",
                     owner.0
                 )),
-                // Copy the ServiceAccount's error: a Deployment with an error does not count against the limit on rollouts.
+                // Give the Deployment the error of its ServiceAccount. With an error, the Deployment does not count against the
+                // limit on concurrent rollouts.
                 Err(ApplyError::NoAccount) => found.get(&("ServiceAccount", object.clone())).cloned(),
                 Err(ApplyError::Rejected(why)) => {
                     Some(format!("the API server rejects {kind} `{object}`: {why}"))

@@ -60,7 +60,7 @@ impl ApplyRecord {
         self.base.as_ref() == base && self.hash == hash && self.at.elapsed() < WATCH_LAG
     }
 
-    /// Returns when the watch should have returned the object, if the apply has created it.
+    /// Returns the time by which the watch should show the object, if this apply has created it.
     pub fn appears_by(&self) -> Option<Instant> {
         self.base.is_none().then(|| self.at + WATCH_LAG)
     }

@@ -8,7 +8,8 @@ use serde_json::{Value, json};
 
 use crate::watch::ManagedObject;
 
-/// The field manager that holds `spec.replicas` once we stop setting it. Whoever scales the Deployment takes it over.
+/// The field manager to which we hand `spec.replicas` when we stop setting it, so that the API server does not reset the field.
+/// An autoscaler or user that scales the Deployment takes the field over.
 const HOLDER: &str = "postern-replicas";
 /// The number of pods of a new Deployment. With two, one keeps serving while the node of the other is drained.
 const INITIAL: i64 = 2;

@@ -35,7 +35,8 @@ const MIN_FAILURES: usize = 2;
 pub struct Queue {
     /// The Deployments whose rollout has to wait for others. They are not applied at all.
     pub waiting: BTreeSet<ObjectKey>,
-    /// The Deployments whose new revision was rejected. They block no rollout, get dry runs, and queue again if one passes.
+    /// The Deployments whose new revision the API server has rejected. They block no other rollout, and are only applied as dry
+    /// runs. When a dry run passes, the Deployment queues for its rollout again.
     pub dry_runs: BTreeSet<ObjectKey>,
     /// A Deployment whose rollout has failed or is overdue, and keeps others waiting.
     pub failed: Option<ObjectKey>,
@@ -56,14 +57,15 @@ pub enum Turn {
 pub struct Pods<'a> {
     pub name: ManagedRef,
     present: &'a ManagedObject,
-    /// The desired revision of the pods. For a Gateway that is not accepted, the image serves as the revision.
+    /// The identifier of the desired pod template, or the image for a Gateway that is not accepted and gets only image updates.
     revision: Option<&'a str>,
     is_accepted: bool,
     pub has_revision: bool,
 }
 
 impl<'a> Pods<'a> {
-    /// Returns `None` if the Gateway has no Deployment or DaemonSet yet, since creating one replaces no pods.
+    /// Finds the Deployment or DaemonSet of a Gateway. `None` if there is none yet: creating it replaces no pods, so it never
+    /// waits.
     pub fn of(
         applier: &'a Applier,
         desired: &'a DesiredState,
@@ -104,8 +106,9 @@ pub struct Turns {
 }
 
 impl Turns {
-    /// Returns how many unfinished Deployments do not count against the limit on concurrent rollouts. Of those that lack pods
-    /// again after their rollout, only one for each namespace counts, or a team could block all rollouts by scaling.
+    /// Returns how many of the Deployments `under_way` are exempt from the limit on concurrent rollouts. A Deployment that has
+    /// finished its rollout looks unfinished again when it lacks pods, as after scaling up. Only one such Deployment per
+    /// namespace counts against the limit, or a team could block all rollouts by scaling.
     fn excess<'a>(&self, under_way: impl Iterator<Item = &'a ObjectKey>) -> usize {
         let mut namespaces = BTreeSet::new();
         let relapsed =
@@ -153,7 +156,8 @@ struct Begun<'a> {
 
 impl Queue {
     /// Starts rollouts until `limit` of them are under way. The namespace with the fewest rollouts under way is next. Deployments
-    /// that are not complete come last: their pods would prove nothing about the revision.
+    /// that already lack pods or are still rolling out come last: a failure there would not show that the new revision is at
+    /// fault.
     ///
     /// While one namespace has all running rollouts and `limit` is above one, the other namespaces share one extra rollout.
     pub(super) fn new<'a>(
@@ -213,7 +217,8 @@ impl Queue {
             let Due { key, revision, .. } = due.swap_remove(next);
             begun.add(&key, revision);
         }
-        // A team can keep rollouts under way without end, such as by scaling its Deployments one after the other.
+        // If one namespace has all running rollouts, allow one more elsewhere: a team can keep its rollouts running forever, such
+        // as by scaling its Deployments one after the other.
         if limit > 1 && begun.turns.len() == 1 {
             let (own, mut others): (Vec<_>, Vec<_>) =
                 due.into_iter().partition(|it| begun.turns.contains_key(&it.key.namespace));
@@ -262,14 +267,15 @@ impl<'a> Begun<'a> {
         allowed.min_by_key(|(_, it)| (!it.is_complete, turns(&it.key), &it.key)).map(|(index, _)| index)
     }
 
-    /// Returns the Deployment whose rollout keeps that of `due` from beginning.
+    /// Returns the Deployment whose failed rollout keeps the rollout of `due` from beginning, if there is one.
     ///
-    /// Until a revision works somewhere, its failed rollouts count against `limit`. So a broken release reaches no more
-    /// namespaces than the first rollouts did.
+    /// Until a revision works in some Deployment, its failed rollouts keep counting against `limit`. So a broken release reaches
+    /// no more namespaces than its first round of rollouts did.
     fn obstacle(&self, due: &Due<'a>, limit: usize) -> Option<&ObjectKey> {
         let is_used_up =
             |it: &&Evidence| !it.works && it.failures.len() + it.under_way >= limit.max(MIN_FAILURES);
-        // A Gateway that is not accepted gets only the new image, which all revisions share, so the failures of any count.
+        // A Gateway that is not accepted gets only the new image. Every revision has that image, so the failures of all revisions
+        // count for such a Gateway.
         let related =
             self.revisions.iter().filter(|(revision, _)| **revision == due.revision || !due.is_accepted);
         let of_revision = || {
@@ -326,13 +332,15 @@ pub fn mark(present: &ManagedObject, drift: &[Drift], desired: &mut Value) {
         let changes_pods = drift.iter().any(|drift| drift.field.starts_with("spec.template"));
         is_watched(present) && !changes_pods
     };
-    // Write `false` explicitly: omitting the annotation would not remove one that an image patch has set.
+    // Write `false` explicitly: leaving the annotation out of the apply would not remove it if `update_image` has set it by a
+    // patch.
     if stays_watched || is_watched(present) {
         annotations[WATCHED] = stays_watched.to_string().into();
     }
 }
 
-/// Returns the annotations for a Deployment that gets only a new image. It has to queue again for its next full revision.
+/// Returns the annotations for a Deployment of which only the image is updated. The image is recorded as its revision, so the
+/// Deployment queues for another rollout when its whole pod template can be applied again.
 pub fn marks(present: &ManagedObject, image: &str) -> Value {
     json!({ REVISION_ANNOTATION: image, WATCHED: (Progress::of(present) == Progress::Complete).then_some("true") })
 }

@@ -8,7 +8,8 @@ use tokio::sync::Semaphore;
 use crate::queue::{MAX_BUSY, MAX_BUSY_IN_NAMESPACE};
 use crate::sync::lock;
 
-/// The concurrency limits of reconciliations. Semaphores are fair, and a namespace has only a few waiters at the global one.
+/// Limits concurrent reconciliations, in total and per namespace. A reconciliation takes its namespace's permit first, so one
+/// namespace has only a few waiters in the first-come, first-served queue of the total limit.
 pub struct Slots {
     all: Semaphore,
     namespaces: Mutex<BTreeMap<String, Weak<Semaphore>>>,

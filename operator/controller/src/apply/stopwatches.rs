@@ -10,7 +10,8 @@ use tokio::time::Instant;
 #[derive(Default)]
 pub struct Stopwatches {
     deadlines: BTreeMap<ObjectKey, Instant>,
-    /// When [`Self::follow`] was called last. All answers are for that instant, so that no deadline passes unnoticed.
+    /// When [`Self::follow`] was called last. Deadlines are compared with this instant instead of the clock, so that none can
+    /// pass unnoticed between a call of `is_overdue` and one of `next_deadline`.
     now: Option<Instant>,
 }
 

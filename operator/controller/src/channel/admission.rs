@@ -78,7 +78,8 @@ impl Admission {
         }
         if state.count >= authenticated {
             let most = state.of_namespaces.iter().max_by_key(|(_, all)| all.len());
-            // With a difference of one, two namespaces would evict each other's connections without end.
+            // Evict only from a namespace with at least two connections more than this one. If one more were enough, two
+            // namespaces would evict each other's connections forever.
             let newest = most
                 .filter(|(_, all)| all.len() > own + 1)
                 .and_then(|(namespace, all)| Some((namespace.clone(), *all.last_key_value()?.0)));

@@ -33,7 +33,8 @@ const CA_LIFETIME: Duration = Duration::from_secs(365 * 86_400);
 const LEAF_LIFETIME: Duration = Duration::from_secs(30 * 86_400);
 /// How long a CA is trusted before it signs.
 const TRUST_DELAY: Duration = Duration::from_secs(3600);
-/// This long before a CA expires, its successor signs even if a Gateway lacks it: no tenant may hold up the rotation.
+/// From this long before a CA expires, the next CA signs even if some Gateway's ConfigMap does not have it yet, so that no tenant
+/// can hold up the rotation.
 const LAST_HANDOVER: Duration = Duration::from_secs(30 * 86_400);
 /// Certificates are valid from this long before they are issued, since clocks differ.
 const CLOCK_SKEW: Duration = Duration::from_secs(300);
@@ -107,7 +108,7 @@ impl Authority {
         let is_signed_by_it = next.leaf.until <= signer.until && next.leaf.is_signed_by(signer);
         let is_from_the_future = next.leaf.since > now + CLOCK_SKEW.as_secs();
         if next.leaf.is_due(now) || is_from_the_future || next.names != names || !is_signed_by_it {
-            // This replica's clock may be the wrong one, so the new certificate ends no earlier than the one that it replaces.
+            // This replica's clock may be behind, so the new certificate expires no earlier than the one that it replaces.
             next.leaf = new_leaf(signer, names, now, next.leaf.until)?;
             next.names = names.to_vec();
         }

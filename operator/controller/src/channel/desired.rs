@@ -72,8 +72,9 @@ pub type SomeConfigs = Vec<(ObjectKey, Option<Arc<DesiredConfig>>)>;
 
 /// Publishes the desired configuration of every Gateway until the operator ends.
 ///
-/// Waits for `sessions` before it publishes: data planes that already hold the keys would drop them, and lose all sessions. It
-/// does not wait for `tickets`, since a data plane drops ticket keys only if the stream that sent them also removes them.
+/// Publishes nothing until `sessions` has its secrets: a configuration without session keys would make data planes drop their
+/// keys, and so lose all sessions. It need not wait for `tickets`: data planes do not report their TLS ticket keys among the
+/// resources that they hold, so a new stream without such keys does not remove them.
 pub async fn publish(
     mut current: watch::Receiver<Option<Arc<DesiredState>>>,
     KeySources { mut sessions, mut tickets }: KeySources,
@@ -124,7 +125,7 @@ pub async fn publish(
 /// The Gateways that may need another configuration.
 struct Changed {
     gateways: BTreeSet<ObjectKey>,
-    /// The subset of `gateways` whose ListenerSets have new generations.
+    /// The Gateways among `gateways` of which a ListenerSet has a new `metadata.generation`.
     by_listener_sets: BTreeSet<ObjectKey>,
 }
 
@@ -165,7 +166,8 @@ impl Changed {
         let objects = &state.cluster.objects;
         let sets = LazyCell::new(|| listener_sets(objects, |set| set.metadata.generation));
         let config = |key: &ObjectKey| {
-            // Kubernetes may delete a namespace's pods before its Gateways. The pods must learn that they need no shutdown delay.
+            // Treat the Gateways of a terminating namespace as deleted. Kubernetes may delete the pods before the Gateways, and
+            // the pods must learn in time that they can skip their shutdown delay.
             let namespace = objects.namespaces.get(&ObjectKey::new("", key.namespace.as_str()));
             let is_deleted = namespace.is_some_and(|it| it.metadata.deletion_timestamp.is_some());
             let plan = state.translation.plans.get(key).filter(|_| !is_deleted)?;

@@ -49,7 +49,8 @@ pub struct TokenReviewer {
     current: watch::Receiver<Option<Arc<DesiredState>>>,
     /// Limits concurrent reviews, so that a flood of tokens does not reach the API server.
     permits: Semaphore,
-    /// Limits the TokenReviews for streams that are due to end. With shared permits, a flood of tokens would keep them open.
+    /// Limits the concurrent reviews that decide whether a stream with an expiring token ends. Such a stream stays open until its
+    /// review is answered, so with `permits` alone a flood of other tokens could keep it open.
     ending_permits: Semaphore,
 }
 
@@ -57,7 +58,8 @@ pub struct TokenReviewer {
 const MAX_REVIEWS: usize = 16;
 /// Time limit for a TokenReview, including the wait for a permit.
 const REVIEW_TIMEOUT: Duration = Duration::from_secs(10);
-/// The minimum time for which a token stays valid here after the API server accepted it, unless its whole lifetime is shorter.
+/// A token that the API server has just accepted counts as valid for at least this long, whatever our clock says, unless its
+/// whole lifetime is shorter.
 const LEAST_TIME_LEFT: Duration = Duration::from_secs(60);
 /// Maximum size of a token in bytes; those of ServiceAccounts have about 1,000.
 const MAX_TOKEN_SIZE: usize = 8 * 1024;

@@ -27,7 +27,8 @@ impl Lifetime {
         let (sender, open) = watch::channel(());
         let lasts = async move {
             sleep(regular(expires)).await;
-            // Keep streams open while reviews fail: the data plane could not resubscribe, and would lose its shared limit counts.
+            // Keep the streams open until the API server answers TokenReviews. The data plane could not authenticate a new stream
+            // meanwhile, and would stop sharing its rate limit counts.
             let mut failures = 0;
             // The future of a TokenReview is boxed because it takes kibibytes, which every stream would hold for its whole life.
             while !Box::pin(reviewer.gets_verdict(&token)).await {

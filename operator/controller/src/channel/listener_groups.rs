@@ -24,7 +24,8 @@ pub struct SentListeners {
 impl SentListeners {
     /// Returns the listeners for a new translation. Only listeners that have changed are processed.
     pub fn updated(&self, translated: &Listeners) -> Self {
-        // Most Gateways have no TLS group to send separately, and then `translated` and `sent` share everything.
+        // Most Gateways have no listener whose TLS group X25519MLKEM768 is sent separately. `sent` is then a cheap clone of
+        // `translated`.
         let was_plain = self.added.is_empty();
         let (mut sent, mut added) =
             (if was_plain { translated } else { &self.sent }.clone(), self.added.clone());

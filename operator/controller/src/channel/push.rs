@@ -286,7 +286,8 @@ impl ConfigService for Service {
                 () = lifetime.ended() => {}
             }
         });
-        // This stream also keeps the connection open, since a data plane that drains has no subscription.
+        // Count this stream as a use of the connection: a draining data plane has ended its subscription, and the connection
+        // would otherwise be closed as idle.
         Ok(Response::new(AbortOnDrop::new(task, self.streams.clone()).into_stream(sent)))
     }
 }
@@ -338,7 +339,7 @@ impl Drop for AbortOnDrop {
 /// One stream of one data plane.
 struct Session {
     gateway: ObjectKey,
-    /// Whether clients can still reach the data plane after the deletion of its Gateway, as of the subscription.
+    /// Whether clients can still reach the data plane after its Gateway is deleted, as known when the stream began.
     has_lasting_address: bool,
     peer: Peer,
     desired: watch::Receiver<DesiredConfigs>,
@@ -425,8 +426,8 @@ impl Session {
         Ok(Some(self.own.insert(own.subscribe()).borrow_and_update().clone()))
     }
 
-    /// Returns the status that reports the deletion of the Gateway. Only [`wire::GATEWAY_GONE`] makes a data plane skip its
-    /// shutdown delay.
+    /// Returns the gRPC status that tells a data plane that its Gateway is deleted. With the message [`wire::GATEWAY_GONE`], the
+    /// data plane skips its shutdown delay, so that message is sent only if clients can no longer reach it.
     fn deletion(&self) -> Status {
         if self.own.as_ref().map_or(self.has_lasting_address, |own| own.borrow().has_lasting_address) {
             Status::permission_denied("the Gateway is gone, but its address remains")

@@ -37,7 +37,8 @@ impl TicketSeeds {
     /// Fails if the system provides no random numbers.
     pub fn rotated(&self, now: SystemTime) -> Result<Self, Unspecified> {
         let (Self { mut seeds }, now) = (self.live(now), seconds(now));
-        // After a long pause there is no current seed, so one is created that could not be distributed in advance.
+        // Without a current seed, as after a long downtime, create one that is used at once instead of being distributed in
+        // advance.
         if !seeds.iter().any(|seed| (seed.since..seed.after(1)).contains(&now)) && !is_ahead(&seeds, now) {
             seeds.push(Seed::new(now)?);
         }
@@ -47,7 +48,8 @@ impl TicketSeeds {
         Ok(Self { seeds }.live_at(now))
     }
 
-    /// Returns the unexpired seeds. A seed from a clock that was far ahead is dropped too, or it would block rotation.
+    /// Returns the unexpired seeds. A seed that starts far in the future, from a wrong clock, is dropped too: it would block
+    /// rotation.
     pub(super) fn live(&self, now: SystemTime) -> Self {
         self.live_at(seconds(now))
     }

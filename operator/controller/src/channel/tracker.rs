@@ -51,8 +51,8 @@ struct GatewayTracker {
 struct TrackedPeer {
     pod: String,
     state: ClientState,
-    /// The data plane's last version that this replica knows. With an unknown version, the data plane most likely follows another
-    /// replica, which has translated a change before us.
+    /// The last configuration version that the data plane reported and that is among the versions of this replica. A data plane
+    /// with an unknown version most likely follows another replica, which has translated a change before this one.
     last_known: Option<Version>,
     /// Ends the data plane's stream when a newer one of the same pod joins.
     replaced: Arc<Notify>,
@@ -62,11 +62,11 @@ struct TrackedPeer {
 #[derive(Debug)]
 struct KnownVersion {
     version: Version,
-    /// The newest generation of the Gateway with this version.
+    /// The newest `metadata.generation` of the Gateway that translates to this configuration version.
     generation: Option<i64>,
-    /// The newest generations of the ListenerSets with this version.
+    /// The newest generation of each ListenerSet that translates to this configuration version.
     listener_sets: Generations,
-    /// The newest generations of the policies with this version.
+    /// The newest generation of each policy that translates to this configuration version.
     policies: PolicyGenerations,
     /// When the change that led to this version was observed; taken once all data planes have it.
     since: Option<Instant>,
@@ -81,8 +81,8 @@ pub struct Peer {
     replaced: Arc<Notify>,
 }
 
-/// Maximum number of configuration versions that are remembered for a Gateway. A data plane with an older one counts as having an
-/// unknown version, unless it has the object generations of the oldest remembered one.
+/// Maximum number of configuration versions that are remembered for a Gateway. A data plane with a forgotten version counts as
+/// having an unknown one, unless its version has the same Gateway and ListenerSet generations as the oldest remembered one.
 const MAX_VERSIONS: usize = 64;
 /// How often the ready pods are compared with the connected ones.
 const SAMPLE_INTERVAL: Duration = Duration::from_secs(1);
@@ -127,7 +127,7 @@ impl Tracker {
             if tracked.add_version(desired) {
                 self.telemetry.traces.pushed(key, &desired.config.version, tracked.serving_pods());
             }
-            // Data planes that follow a faster replica may have this version already.
+            // Data planes may have this version already, from another operator replica that has translated the change sooner.
             self.observe_acknowledgements(key, tracked);
             self.publish(&gateways, key);
         }
@@ -197,7 +197,8 @@ impl GatewayTracker {
         let is_new = self.versions.back().is_none_or(|newest| newest.version != *version);
         let before = self.versions.back().and_then(|newest| newest.since).filter(|_| !is_new);
         self.versions.retain(|old| old.version != *version);
-        // Without connected data planes there is no propagation to measure.
+        // `since` starts the measurement of how long the change takes to reach all data planes, so it is not set if none is
+        // connected.
         let since = desired.since.filter(|_| is_new && self.serving().next().is_some()).or(before);
         self.versions.push_back(KnownVersion {
             version: version.clone(),
@@ -229,22 +230,24 @@ impl GatewayTracker {
         let place = |wanted: &Version| self.versions.iter().position(|known| known.version == *wanted);
         let peer = self.peers.values().find(|peer| peer.pod == pod);
         let latest = peer.and_then(|peer| place(peer.last_known.as_ref()?));
-        // A version that has been forgotten is older than all remembered ones.
+        // If `version` is no longer remembered, it is older than the remembered version of the pod.
         latest.is_some_and(|latest| place(version).is_none_or(|wanted| wanted <= latest))
     }
 
-    /// Forgets the oldest version. Where endpoints change fast, a data plane may be many versions behind, and still serve the
-    /// present generations of all objects.
+    /// Forgets the oldest version. Data planes that still serve it count as serving the next version if both have the same
+    /// Gateway and ListenerSet generations. Where endpoints change fast, a data plane can be many versions behind and yet serve
+    /// the current spec.
     fn forget_oldest(&mut self) {
         let Some(oldest) = self.versions.pop_front() else { return };
         let Some(next) = self.versions.front_mut() else { return };
         if (next.generation, &next.listener_sets) == (oldest.generation, &oldest.listener_sets) {
-            // The propagation time of the next version can no longer be measured.
+            // The next version now also stands for data planes that lack it, so the time until all have it can no longer be
+            // measured.
             next.since = None;
             let had_it = |peer: &&mut TrackedPeer| peer.last_known.as_ref() == Some(&oldest.version);
             for peer in self.peers.values_mut().filter(had_it) {
                 peer.last_known = Some(next.version.clone());
-                // The data plane has not received the policies of the next version.
+                // This data plane lacks any policy edits of the next version, so they must not count as acknowledged.
                 next.policies = oldest.policies.clone();
             }
         }
@@ -280,7 +283,7 @@ impl GatewayTracker {
         let reason = |keys: Vec<ResourceKey>| {
             keys.into_iter().find_map(|key| Some(format!("{key}: {}", refused.get(&key)?)))
         };
-        // There may be thousands of routes, and of listeners for hosts of Ingresses, and hardly ever a refusal.
+        // Refusals are rare, and there may be thousands of routes and listeners, so look at those only if something was refused.
         let has_refusals = !refused.keys().all(is_of_policies);
         let of_listeners = listeners.iter().take_while(|_| has_refusals);
         let refused_listeners = of_listeners.filter_map(|(name, listener)| {
@@ -322,7 +325,7 @@ impl GatewayTracker {
         too_large.chain(refused).collect()
     }
 
-    /// Returns the index in `versions` of the oldest version that a data plane serves, which all others have had, too.
+    /// Returns the index in `versions` of the oldest version that any data plane serves. All data planes have it or a newer one.
     fn oldest_served(&self) -> Option<usize> {
         let serving = self.peers.values().filter(|peer| peer.state.version.is_some());
         let place = |peer: &TrackedPeer| {

@@ -132,8 +132,9 @@ impl Merge for RouteStatus {
 }
 
 impl Merge for IngressStatus {
-    /// The API server has an empty object where there is no address. The order does not count, since ingress-nginx may write the
-    /// same addresses in another order.
+    /// Keeps the `present` status of an Ingress if it has the same addresses. An empty object, which the API server stores where
+    /// there is no address, makes no difference. Nor does the order, since ingress-nginx may write the addresses in another
+    /// order.
     fn merged(&self, present: &Self, _: &str, _: Timestamp) -> Self {
         let covers =
             |all: &Self, some: &Self| addresses(some).all(|one| addresses(all).any(|other| one == other));
@@ -144,7 +145,8 @@ impl Merge for IngressStatus {
         Vec::new()
     }
 
-    /// A status that removes our address cannot be rebased: another controller may have replaced it, and addresses name no owner.
+    /// A write that clears the addresses of an Ingress is not retried on a newer status. Another controller may have written its
+    /// own addresses meanwhile, and the status does not say whose they are.
     fn can_be_rebased(&self) -> bool {
         addresses(self).next().is_some()
     }

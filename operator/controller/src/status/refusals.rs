@@ -59,7 +59,8 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         ResourceKey::Listener(listener) if let Some(set) = listener_set_of(listener) => {
             (Kind::ListenerSet, &objects.listener_sets.get(&set)?.metadata)
         }
-        // Older data planes refuse policies with a new field until they are replaced, and the policies' statuses say so.
+        // No Event for policies, whose statuses report the refusal. Older data planes refuse a new policy field until they are
+        // replaced.
         ResourceKey::BackendSettings(_)
         | ResourceKey::TrafficPolicy(_)
         | ResourceKey::AccessPolicy(_)

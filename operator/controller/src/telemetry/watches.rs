@@ -14,9 +14,9 @@ use tokio::time::Instant;
 use super::KindLabel;
 use crate::sync::lock;
 
-/// The cap on how much a held-back change adds to the staleness that a replica reports to data planes: just above the 40 seconds
-/// after which they look for a fresher replica. Replicas that all wait thus report the same age, so that none is refused, and a
-/// broken watch still stands out.
+/// The most that a held-back change counts for in the staleness that a replica reports to data planes. It is just above the 40
+/// seconds at which data planes look for a fresher replica. If all replicas hold a change back, they thus report the same
+/// staleness and data planes reject none of them, while a replica with a broken watch still reports more.
 const MAX_REPORTED_WAIT: Duration = Duration::from_secs(45);
 
 #[derive(Debug, Default)]
@@ -81,7 +81,8 @@ impl WatchAges {
         let watches = lock(&self.watches);
         let inputs = watches.iter().filter(|(kind, _)| Kind::find(kind).is_some());
         let ages = inputs.filter_map(|(_, watch)| watch.upgrade()).map(WatchAge);
-        // A refused kind ages alike on all replicas and would hide their differences, so it counts only if all kinds are refused.
+        // A kind that the API server refuses to list gets stale on all replicas alike, which would hide which replica is fresher.
+        // Its age therefore counts only if all kinds are refused.
         let oldest = ages.filter_map(|age| Some((age.0.is_refused.load(Relaxed), age.since()?))).min();
         oldest.map_or(Duration::ZERO, |(_, current)| current.elapsed())
     }

@@ -40,7 +40,8 @@ impl CpuShare {
         };
         charge(&mut self.all);
         self.namespaces.retain(|_, share| !share.used(now).is_zero());
-        // It is unknown whose changes took the time. Charge the namespaces that have been expensive lately, if any.
+        // One translation covers several namespaces, and which of them took the time is unknown. Charge those that have used much
+        // time lately, or all of them if none has.
         let costs_much = |namespace: &&String| {
             self.namespaces.get_mut(*namespace).is_some_and(|share| share.used(now) >= NAMESPACE_BURST / 2)
         };

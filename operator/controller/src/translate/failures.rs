@@ -27,7 +27,7 @@ pub fn of_load_balancer(service: &Service) -> Option<String> {
     let ports = spec.ports.iter().flatten().map(|it| (it.port, it.protocol.as_deref().unwrap_or("TCP")));
     let ports = BTreeSet::from_iter(ports);
     let is_mixed = BTreeSet::from_iter(ports.iter().map(|(_, protocol)| protocol)).len() > 1;
-    // Google's cloud provider never removes its condition, so it counts only while its cause is there.
+    // Google's cloud provider never removes its condition about mixed protocols, so ignore it once the ports no longer mix them.
     let conditions = status.conditions.iter().flatten().filter(|it| {
         it.type_ == "LoadBalancerPortsError"
             && it.status == "True"

@@ -1,6 +1,7 @@
-//! Keeps serving the protected rules that a Gateway has lost, beside its new configuration, for [`LINGER`].
+//! Keeps the protection of the routes that were removed from a Gateway in force for [`LINGER`], next to the new configuration.
 //!
-//! Tools delete a protected route just before the unprotected route that gets its requests, which briefly exposes them.
+//! Tools may delete a protected route just before an unprotected route that also matches its requests, which would briefly expose
+//! them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -45,7 +46,8 @@ impl LingeringRoutes {
         }
         self.by_gateway.retain(|gateway, versions| {
             let count = versions.len();
-            // Keep an expired route while an older change of its namespace waits: that change may restore the protection.
+            // Keep a removed route past its expiry while a change of its namespace from before then is held back: that change may
+            // restore the protection.
             versions.retain(|(route, _), (_, end)| {
                 *end > now || cluster.waiting_since.get(&route.key.namespace).is_some_and(|since| since < end)
             });

@@ -27,7 +27,8 @@ use crate::translate::lingering::LingeringRoutes;
 use crate::translate::observe::{Acknowledgements, Reports, WorkloadErrors};
 use crate::watch::ClusterState;
 
-/// How many status-only updates of objects force a translation. They need none, but their old versions stay in memory until one.
+/// The number of status-only updates after which a translation is forced. Such updates need no translation, but the last
+/// translation keeps the old versions of the objects in memory.
 const MAX_OUTDATED_VERSIONS: u64 = 500;
 
 /// The desired state, with the state of the cluster that it was translated from.

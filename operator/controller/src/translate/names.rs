@@ -20,7 +20,8 @@ const KINDS: [&str; 4] = ["Service", "Deployment", "DaemonSet", "ServiceAccount"
 pub fn workload_name(cluster: &ClusterState, key: &ObjectKey, gateway: &Gateway) -> ObjectKey {
     let class = gateway.spec.gateway_class_name.as_str();
     let usual = ObjectKey::new(key.namespace.as_str(), workload::name(&key.name, class));
-    // Ignore objects of another installation, which are about to be deleted. Without the GatewayClass, the controller is unknown.
+    // Ignore objects that another installation of Postern has made: they are about to be deleted. If the GatewayClass is missing,
+    // the Gateway's controller is unknown, so objects of any installation count.
     let class = cluster.objects.gateway_classes.get(&ObjectKey::new("", class));
     let controller = class.map(|class| &class.spec.controller_name);
     let is_owned = |metadata: &ObjectMeta| {
@@ -57,7 +58,7 @@ fn find(
 /// Returns the Gateway that is named in the labels of a generated object without an owner, if that Gateway exists.
 pub fn gateway_of_orphan<'a>(cluster: &'a ClusterState, metadata: &ObjectMeta) -> Option<&'a ObjectKey> {
     let (controller, namespace) = (orphaned_by(metadata)?, metadata.namespace.as_deref()?);
-    // The label has a hash in place of the end of a long name.
+    // Try each Gateway of the namespace instead of looking the label up: in the label, a long name is cut and ends with a hash.
     let gateways = cluster.objects.gateways.range(ObjectKey::new(namespace, "")..).map(|(key, _)| key);
     gateways
         .take_while(|key| key.namespace == namespace)

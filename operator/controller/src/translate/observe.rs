@@ -42,8 +42,9 @@ pub struct Acknowledged {
     pub lagging_pods: Option<String>,
 }
 
-/// Returns whether a resource carries nothing but Postern's own policies. If data planes refuse it, they serve everything else as
-/// before, and only the statuses of those policies say so.
+/// Returns whether a resource of the data plane's configuration has only settings of TrafficPolicies, BackendPolicies or
+/// RateLimitPolicies. If data planes refuse it, they serve everything else as before, and only those policies report it in
+/// status.
 pub fn is_of_policies(resource: &ResourceKey) -> bool {
     use ResourceKey::{
         BackendSettings, ListenerLimits, ListenerPolicies, RateLimitPolicy, RouteLimits, RoutePolicies,
@@ -89,7 +90,8 @@ impl Reports {
             let now = objects.gateways.get(&key).map(|gateway| {
                 let status = gateway.status.as_ref();
                 let reported = self.acknowledged.get(&key);
-                // A pod that is not connected is only known to have the generation that the status already calls programmed.
+                // If a ready pod is not connected, its version is unknown. Then report no newer generations than those that the
+                // statuses already show as `Programmed`.
                 let complete = reported.filter(|reported| !reported.has_absent_pods);
                 let acknowledged = complete.cloned().unwrap_or_else(|| Acknowledged {
                     generation: status.and_then(|status| last_programmed_generation(&status.conditions)),
@@ -124,7 +126,8 @@ impl Reports {
         keys.extend(managed.filter_map(|it| gateway_of_orphan(&self.cluster, &it.metadata)).cloned());
         keys.extend(before.acknowledged.changed_keys(&self.acknowledged).cloned());
         if old.changed_descendants(new).next().is_some() {
-            // Recompute Gateways with unconnected pods: a recreated policy must not pass for its programmed predecessor.
+            // A Gateway with unconnected pods takes its policies' generations from their statuses. Recompute it when a policy
+            // changes, or a recreated policy would count as programmed because the deleted one was.
             let incomplete = self.acknowledged.iter().filter(|(_, reported)| reported.has_absent_pods);
             keys.extend(incomplete.map(|(key, _)| key.clone()));
         }
@@ -207,7 +210,7 @@ fn address_obstacles(
     (of_addresses, other)
 }
 
-/// Returns a generation of each ListenerSet, by the Gateway that it names.
+/// Returns what `generation` returns for each ListenerSet, grouped by the Gateway in its `parentRef`.
 pub fn listener_sets(
     objects: &ObjectSet,
     generation: impl Fn(&ListenerSet) -> Option<i64>,
@@ -222,8 +225,8 @@ pub fn listener_sets(
     by_gateway
 }
 
-/// Returns the generations of the policies that their statuses call programmed, by Gateway. `None` is for any other Gateway: the
-/// entry for a GatewayClass stands for all that have no entry of their own.
+/// Returns, by Gateway, the generation of each policy that the policy's status shows as `Programmed`. The key `None` is for all
+/// Gateways without an entry of their own in a status: the entry for the GatewayClass stands for them.
 fn programmed_policies(
     objects: &ObjectSet,
     controller: &str,

@@ -64,7 +64,7 @@ impl Liveness {
                     is_open.then(|| Opened { at: Instant::now(), version, is_silent: true });
                 this.source.is_failing.fetch_and(!is_open, Relaxed);
                 let hear = move |frame: Frame<Bytes>| {
-                    // Our client ends every watch with a line break.
+                    // A blank line is no event: the layer `decodable` of our client appends a line break to every watch response.
                     let is_empty = frame.data_ref().is_none_or(|data| data.trim_ascii().is_empty());
                     lock(&this.opened).iter_mut().for_each(|opened| opened.is_silent &= is_empty);
                     frame
@@ -82,10 +82,11 @@ impl Liveness {
         *lock(&self.opened) = None;
     }
 
-    /// Updates the age after a watch request ends. If the API server ended it, it has delivered all changes. A request that ends
-    /// at once, or by kube's limit on silence, has not.
+    /// Marks the objects as current if the watch request that has just ended ran until its regular timeout, since the API server
+    /// has then delivered all changes. A request that ends at once, or that kube gives up as silent, proves nothing.
     ///
-    /// A watch that waits for a version which an etcd restore has undone misses changes silently. Only a list reveals that.
+    /// After a restore of etcd, a watch can wait for a resource version that no longer exists, and silently miss changes. So a
+    /// watch without events is restarted if a list shows that the API server is at a lower version.
     async fn ended(&self) {
         let regular = Duration::from_secs(1)..Duration::from_secs((WATCH_SECONDS + 5).into());
         let Some(opened) = lock(&self.opened).take() else { return };

@@ -26,8 +26,9 @@ enum Presence {
     Unknown,
 }
 
-/// Adds the kinds that exist although discovery has left them out. `known` has the kinds that are watched already, if the
-/// operator has started. Returns the kinds whose absence cannot be confirmed; known ones stay in `found`.
+/// Adds to `found` the kinds that exist although API discovery has left them out. `known` has the kinds that are watched already,
+/// if the operator has started. Returns the kinds whose absence cannot be confirmed. Those that are in `known` are added to
+/// `found` too.
 ///
 /// Fails if the API server gives no clear response.
 pub async fn complete(
@@ -66,8 +67,8 @@ pub async fn complete(
     Ok(unconfirmed)
 }
 
-/// Replaces the watch of a policy kind that protects requests, while its CRD is not installed. A route that comes right after its
-/// policy's CRD must wait for that policy.
+/// Stands in for the watch of a protecting policy kind whose CRD is not installed, by checking that the CRD is still missing. If
+/// a CRD, a policy and its route are applied in quick succession, the route must not take effect before the policy.
 #[derive(Clone)]
 pub struct MissingKind {
     pub client: Client,
@@ -99,7 +100,7 @@ async fn by_crd(client: &Client, kind: Kind, was_served: bool) -> kube::Result<P
         }
         Err(error) => return Err(error),
     };
-    // A new CRD can have no objects until it is established, and one whose names are taken never is.
+    // A CRD counts as absent until it is `Established`: it can have no objects before, and with conflicting names it never will.
     let mut conditions = crd.status.iter().flat_map(|status| status.conditions.iter().flatten());
     let is_established = was_served || conditions.any(|it| it.type_ == "Established" && it.status == "True");
     let is_served = |version: &str| crd.spec.versions.iter().any(|it| it.served && it.name == version);

@@ -34,7 +34,8 @@ impl Debounce {
         self.last_flush = None;
     }
 
-    /// Records churn: a change that never stops in a large cluster, as of endpoints. It neither ends a batch nor prolongs one.
+    /// Records churn: a change of a sort that never stops in a large cluster, such as of endpoints. It is flushed with the next
+    /// batch, but does not count as an edit when the quiet period before the flush is measured.
     pub fn churned(&mut self, now: Instant) {
         self.first.get_or_insert(now);
     }
@@ -56,8 +57,9 @@ impl Debounce {
 
 /// Waits until a [`Debounce::deadline`], or forever if there is none.
 ///
-/// A timer that is due still waits for its next tick, which takes up to two milliseconds. That keeps the events of our own writes
-/// together, but it would delay a batch that `has_edit` of a route.
+/// Even for a deadline in the past, Tokio's timer waits up to two milliseconds for its next tick. That usefully batches the watch
+/// events of our own writes. With `has_edit`, as after a change of a route, the wait is skipped so that the change is not
+/// delayed.
 pub async fn until(deadline: Option<Instant>, has_edit: bool) {
     match deadline {
         None => std::future::pending().await,

@@ -148,7 +148,7 @@ struct Polled {
     found: Discovered,
     /// Whether discovery left out a kind, and the API server did not let us check that the kind is really missing.
     is_doubtful: bool,
-    /// The kinds that are in `found` only because an earlier round found them.
+    /// The kinds that this round of discovery could not confirm, and that stay in `found` because an earlier round found them.
     kept: Vec<Kind>,
 }
 

@@ -90,7 +90,8 @@ impl Store {
 
     /// Records and logs that a kind cannot be read, with the consequences. Returns whether the state has changed.
     pub(super) fn leave_out(&mut self, target: WatchTarget, absence: Absence) -> bool {
-        // While required kinds fail as well, the API server has an outage, and the failure says nothing about this kind.
+        // If a required kind has not been listed either, the API server has an outage. The failure is then no reason to treat
+        // this kind as unreadable.
         let is_outage = absence == Absence::Failing
             && !self.watches.iter().all(|(target, watch)| watch.is_synced || self.can_do_without(*target));
         let can_do_without =

@@ -27,7 +27,8 @@ const LISTS_PER_KIND: usize = 8;
 /// A logical time that orders watch events and list requests. A real clock can show the same time for two of them.
 pub type Tick = u64;
 
-/// What one list request checks a watch against: the objects of a kind in a namespace or the cluster, or one of them.
+/// The objects for which a list request checks that their watch is current: all objects of a kind in one namespace or in the
+/// cluster, or a single one.
 #[derive(Clone, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Scope {
     pub collection: Collection,
@@ -79,9 +80,10 @@ pub struct Lists {
 /// The comparison of a watch with list requests, for one collection or object.
 #[derive(Default)]
 struct Check {
-    /// The latest logical time for which a caller has asked, since [`Lists::start`], whether the watch is current.
+    /// The latest logical time up to which `verdict` was asked to confirm the watch, since the last call of [`Lists::start`].
     wanted: Option<Tick>,
-    /// When the last list began, and when the last list began that the watch has caught up with.
+    /// When the last list request began (`began`), and the same time for the last list that the watch has caught up with
+    /// (`confirmed`).
     began: Tick,
     confirmed: Tick,
     phase: Phase,
@@ -121,8 +123,8 @@ impl Lists {
         })
     }
 
-    /// Records a watch event. Returns whether it is newer than all that was known of the collection. A deletion that a list has
-    /// revealed has no `version`.
+    /// Records a watch event. Returns whether its resource `version` is the highest so far for the object's kind and namespace.
+    /// `version` is `None` for a deletion that was noticed only because a list lacks the object.
     pub fn deliver(&mut self, name: &ObjectRef, version: Option<u64>, exists: bool) -> bool {
         let collection = Collection::of(name);
         let of_kind = self.checks.range_mut(Scope::from(Collection::of_cluster(name.0))..);
@@ -130,7 +132,8 @@ impl Lists {
             if checked.collection == collection && checked.has(&name.1.name) {
                 check.events.insert(name.1.name.clone(), version.unwrap_or(u64::MAX));
             }
-            // The watch is working through a backlog, possibly that of other namespaces.
+            // An event no newer than the list shows that the watch is catching up, even if it is for another namespace, so give
+            // it more time.
             if matches!(&check.phase, Phase::CatchingUp(listed) if version <= Some(listed.newest)) {
                 check.until = Some(Instant::now() + MAX_SILENCE);
             }
@@ -157,7 +160,8 @@ impl Lists {
         self.sources.get(&collection.kind).into_iter().flatten().filter(|it| it.covers(&collection.namespace))
     }
 
-    /// Returns whether the watch has delivered all changes to `scope` up to `tick`. If not, the next [`Self::start`] lists it.
+    /// Returns whether the watch has delivered all changes to the objects of `scope` from before the logical time `tick`. If that
+    /// is not known yet, the next [`Self::start`] sends a list request for these objects to find out.
     pub fn verdict(&mut self, scope: &Scope, tick: Tick) -> Verdict {
         let collection = &scope.collection;
         let sources = Vec::from_iter(self.sources_of(collection).cloned());
@@ -190,8 +194,8 @@ impl Lists {
         if check.is_unreadable { Verdict::Unreadable } else { Verdict::Pending }
     }
 
-    /// Starts the list requests that `verdict` has asked for since the last call, and forgets the scopes that it has not asked
-    /// about. Returns when a result of `verdict` can change without an event or a response.
+    /// Starts the list requests that calls of `verdict` have needed since the last call, and forgets the scopes that no such call
+    /// named. Returns the next time at which a pause or a time limit ends, so that `verdict` should be called again.
     pub fn start(&mut self) -> Option<Instant> {
         let (mut due, mut deadlines) = (BTreeMap::<_, BTreeSet<_>>::new(), Vec::new());
         self.checks.retain(|scope, check| {
@@ -252,8 +256,9 @@ impl Lists {
 }
 
 impl Check {
-    /// Returns whether the watch has caught up with a list: an object may differ from the list only by a newer event. An object
-    /// that was newer before the list began, as after a restore of etcd, shows that the watch is wrong.
+    /// Returns whether the watch has caught up with a list: each object has its listed version, or got a newer event after the
+    /// list began. An object that was already newer before the list began shows that the watch is wrong, as after a restore of
+    /// etcd.
     fn has_caught_up(&self, scope: &Scope, known: &Versions, listed: &Versions) -> bool {
         known.by_name.keys().chain(listed.by_name.keys()).filter(|name| scope.has(name)).all(|name| {
             let version = listed.by_name.get(name);

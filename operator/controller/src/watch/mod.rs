@@ -187,7 +187,8 @@ struct Store {
     view: View,
     contents: Contents,
     order: Order,
-    /// Whether a route has changed, or the last running list request has ended, since the last flush.
+    /// Whether the next flush should skip the timer's small delay, because a route has changed or the last running list request
+    /// has ended since the previous flush.
     has_edit: bool,
     epoch: u64,
     /// Whether all kinds that the first published state needs have been listed.
@@ -202,11 +203,13 @@ struct Store {
 struct Watch {
     resource: ApiResource,
     epoch: u64,
-    /// The objects of a running list, which replace the known ones once it is complete. `None` marks one that is applied already.
+    /// The objects that the list under way has returned so far. They replace the known objects when the list is complete. `None`
+    /// marks a Secret or ConfigMap, which is processed as soon as it arrives.
     listed: BTreeMap<ObjectKey, Option<Parsed>>,
     sources: Vec<Arc<Source>>,
     is_synced: bool,
-    /// Kinds that were installed at the same time share this number, until they are published together.
+    /// The number of the group of kinds whose CRDs were installed together with this one. The objects of a group are held back
+    /// until all its kinds are listed, and then this becomes `None`.
     batch: Option<u64>,
     /// Why the kind cannot be listed. What was listed before is kept.
     unread: Option<Absence>,
@@ -214,8 +217,8 @@ struct Watch {
 }
 
 impl Store {
-    /// Releases the changes that need not wait to translation, and returns the state to publish, if there is one yet. `arrived`
-    /// is when the first change since the last call arrived.
+    /// Passes the changes that no longer have to be held back on to translation, and returns the state to publish; `None` until
+    /// the first state is complete. `arrived` is when the first change since the last call arrived.
     fn flush(&mut self, arrived: Option<Instant>) -> Option<ClusterState> {
         self.has_edit = false;
         let unlisted = self.watches.iter().filter(|(_, watch)| !watch.is_synced).map(|(target, _)| *target);
@@ -255,8 +258,8 @@ impl Store {
         }
     }
 
-    /// Returns whether everything else can be served safely where a kind cannot be read. A kind that has been installed since the
-    /// first state was published is no more needed than before.
+    /// Returns whether the operator can safely serve everything else while this kind cannot be read. That holds for optional
+    /// kinds, and for input kinds that are installed after the start, since the operator has worked without them so far.
     fn can_do_without(&self, target: WatchTarget) -> bool {
         target.is_optional() || self.has_started && target.input().is_some()
     }

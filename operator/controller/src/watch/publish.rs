@@ -15,8 +15,8 @@ use super::order::GUARD_KINDS;
 use super::view::View;
 use super::{ClusterState, MANAGED_KINDS, Store, Watch, WatchTarget};
 
-/// How long the start waits after the last list, so that every watch that has failed makes another attempt. When an outage ends,
-/// they come back one by one, and the first state must not go without those that happen to be last.
+/// After failures during the start, how long the first state waits after the last kind was listed, so that each failed watch is
+/// retried once more. Watches recover one by one after an outage, and the first state must not lack the kinds that recover last.
 const RETRY_WINDOW: Duration = Duration::from_secs(8);
 
 impl Store {
@@ -34,7 +34,7 @@ impl Store {
         Some(self.last_listed? + if has_failures { RETRY_WINDOW } else { Duration::ZERO })
     }
 
-    /// Stops holding back the kinds that were installed together, once all of them have been listed.
+    /// Publishes each group of kinds whose CRDs were installed together, once all kinds of the group have been listed.
     pub(super) fn release_batches(&mut self) {
         let awaited = self.watches.iter().filter(|(target, watch)| !watch.is_settled(**target, &self.view));
         let incomplete: BTreeSet<u64> = awaited.filter_map(|(_, watch)| watch.batch).collect();
@@ -45,12 +45,12 @@ impl Store {
         }
     }
 
-    /// Makes changes wait for protecting policy kinds that are not installed, or whose first list is under way. A kind that
-    /// cannot be read may stay so for long, and blocks no change.
+    /// Records the protecting policy kinds whose objects are unknown, because the CRD is not installed or the first list is under
+    /// way, so that changes wait for them. Unreadable kinds are not recorded, since they could block changes for a long time.
     pub(super) fn note_missing_guards(&mut self) {
         let listing = self.watches.values().filter(|watch| !watch.is_synced && watch.unread.is_none());
         let mut batches = BTreeSet::from_iter(listing.filter_map(|watch| watch.batch));
-        // Routes that arrive with the Gateway API itself are held back together with its protecting policies.
+        // Skip the kinds that were installed together with HTTPRoute: their routes and policies are published together anyway.
         let of_routes = self.watches.get(&WatchTarget::Input(Kind::HttpRoute));
         batches.retain(|batch| of_routes.is_none_or(|routes| routes.batch != Some(*batch)));
         let missing = GUARD_KINDS.into_iter().filter(|_| self.order.is_serving).filter_map(|kind| {
@@ -63,7 +63,7 @@ impl Store {
         self.view.lists.missing = missing.collect();
     }
 
-    /// Returns the state without the kinds that are held back.
+    /// Returns the state without the newly installed kinds that still wait for the other kinds that were installed with them.
     pub(super) fn publishable(&self, mut state: ClusterState) -> ClusterState {
         for (target, _) in self.watches.iter().filter(|(_, watch)| watch.batch.is_some()) {
             target.input().into_iter().for_each(|kind| state.objects.clear(kind));
@@ -81,11 +81,12 @@ impl Watch {
 }
 
 impl WatchTarget {
-    /// Returns whether the first state may be published while the kind cannot be read for this reason.
+    /// Returns whether the first state after the start may be published without this kind, which is unreadable because of
+    /// `absence`.
     ///
-    /// Policies and TLS protect requests, so the operator waits out a temporary failure. It does not wait for a missing
-    /// permission, because an installation with its own RBAC rules has to keep serving when a CRD arrives. This exception ends
-    /// once an operator has applied a policy of the kind.
+    /// Kinds that protect requests, such as policies, are waited for while their lists fail. They are not waited for if an RBAC
+    /// permission is missing, because an installation with its own RBAC rules has to keep serving when a new CRD is installed.
+    /// But once statuses show that a policy of the kind has been in force, the kind is required in either case.
     pub(super) fn may_be_left_out(self, absence: Absence, view: &View) -> bool {
         let kind = match self {
             Self::Input(kind) => kind,
@@ -94,7 +95,7 @@ impl WatchTarget {
         };
         match (kind, absence) {
             (Kind::AccessPolicy | Kind::BackendPolicy | Kind::RateLimitPolicy, Absence::Failing) => false,
-            // Data planes may be serving the rules that refer to this kind.
+            // Wait for a kind that objects refer to: running data planes may be serving rules that would break without it.
             (kind, Absence::Failing) if view.index.collections().any(|it| it.kind == kind) => false,
             (Kind::AccessPolicy, _) => !has_marked_objects(&view.latest, ACCESS_AFFECTED),
             (Kind::BackendPolicy, _) => !has_marked_objects(&view.latest, BACKENDS_AFFECTED),

@@ -12,7 +12,8 @@ pub struct RecentChanges {
     namespaces: VecDeque<(String, u64)>,
 }
 
-/// Maximum number of remembered namespaces. If more have changed, one that may be translated at once is likely among them.
+/// Maximum number of remembered namespaces. The list only decides how soon the next translation may start, and among so many
+/// namespaces one is likely to have CPU time left, so further ones would make no difference.
 const MAX_NAMESPACES: usize = 100;
 
 impl RecentChanges {

@@ -81,8 +81,8 @@ pub fn references(objects: &ObjectSet, (kind, key): &ObjectRef) -> Vec<Reference
     found
 }
 
-/// Returns references to the endpoints of a slice's Service, and to those of each port, if any is ready. A slice alone does not
-/// count as a use of the Service.
+/// Returns the references of an EndpointSlice with a ready endpoint: one for its Service, and one for each of its ports. They
+/// have the kind EndpointSlice instead of Service, so that a Service does not count as used just because it has endpoints.
 fn endpoints(slice: &EndpointSlice) -> Vec<Reference> {
     let mut conditions = slice.endpoints.iter().map(|it| it.conditions.as_ref()?.ready);
     if conditions.all(|is_ready| is_ready == Some(false)) {
@@ -123,7 +123,8 @@ impl Index {
             for (kind, key) in [(Kind::Gateway, &class.gateway), (Kind::ConfigMap, &class.config_map)] {
                 key.iter().for_each(|key| index.add(&classes, (kind, key.clone()), 1));
             }
-            // No Ingress depends on the ConfigMaps of TCP and UDP services, so they count as their own referrers.
+            // No Ingress refers to the ConfigMaps of TCP and UDP services, so each is indexed as referring to itself, to count as
+            // used.
             for map in
                 class.tcp_services.iter().chain(&class.udp_services).map(|key| (Kind::ConfigMap, key.clone()))
             {

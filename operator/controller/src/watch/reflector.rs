@@ -62,7 +62,7 @@ pub enum Event {
     InitDone,
     /// An object was created or changed.
     Apply(Parsed),
-    /// An object of a repeated list of one namespace.
+    /// An object from a new list of one watched namespace, after the first list of the whole kind has ended.
     Relisted(Parsed),
     /// An object was deleted at a resource version, which is `None` if a list revealed the deletion.
     Delete(ObjectKey, Option<u64>),
@@ -201,7 +201,7 @@ impl Reflector {
             if let Ok(event) = &event {
                 self.is_listing = matches!(event, watcher::Event::Init | watcher::Event::InitApply(_));
             }
-            // `Init` does not reset the failures: a list that fails sends it too.
+            // `Init` does not reset the count of failures, because kube sends it before each list, even one that then fails.
             if !matches!(event, Err(_) | Ok(watcher::Event::Init)) {
                 (self.failures, self.refusals) = (0, 0);
             }
@@ -251,16 +251,18 @@ impl Reflector {
         // These codes mean a missing permission, a missing CRD, and a broken conversion webhook.
         self.liveness.age.set_refused(lasts && matches!(status_code(error), Some(403 | 404 | 500)));
         self.refusals = if status_code(error) == Some(403) { self.refusals.saturating_add(1) } else { 0 };
-        // A version that has expired during an outage shows that the API server is back, so the list need not wait again.
+        // A 410 (resource version expired) after an outage shows that the API server is back, so list again after the shortest
+        // pause.
         let has_expired = status_code(error) == Some(410);
         self.pause = Some(backoff(if has_expired { 1 } else { self.failures }));
         tracing::debug!(kind, %error, failures = self.failures, "cannot watch, will retry");
         if self.refusals > 0 {
-            // Restart with a list, whose end shows that reading is permitted again. A resumed watch would show nothing.
+            // After a 403, start over with a list instead of resuming the watch. The end of the list shows that reading is
+            // permitted again, whereas a resumed watch may deliver no event.
             self.events = watcher(self.api.clone(), self.config.clone()).boxed();
             let is_final = lasts && self.refusals >= MAX_FAILURES;
             if is_final && self.is_scoped {
-                // The owner of a namespace can delete its RoleBinding, and must not raise an alert for the whole cluster by that.
+                // Stop exporting this watch's age, or a tenant could trigger a cluster-wide alert by deleting its RoleBinding.
                 self.liveness.age.forget();
             }
             return is_final.then_some(Absence::Forbidden);

@@ -11,9 +11,10 @@ use postern_translate::snapshot::{Absence, Scope};
 use super::reflector::Event;
 use crate::telemetry::{KindLabel, Telemetry};
 
-/// Merges the watches of single namespaces or Secrets: one list, which ends once each is listed or refused, and then changes.
+/// Merges the watches of single namespaces or Secrets into one stream, as if the whole kind were watched. The stream begins with
+/// one list, which ends when each watch has been listed or refused, and continues with changes.
 ///
-/// Objects are passed on as they come, since most are dropped. So one may be repeated or deleted before the list ends.
+/// Listed objects are not buffered, since most are dropped anyway. So an object may be repeated or deleted before the list ends.
 pub fn join(
     kind: &'static str,
     watches: Vec<(Scope, BoxStream<'static, Event>)>,
@@ -50,7 +51,8 @@ struct Whole {
     parts: Vec<Part>,
     /// Whether the first list has ended.
     is_listed: bool,
-    /// Whether the kind counts as unread while all its watches are refused. Secrets do not: their referrers fail closed anyway.
+    /// Whether the whole kind is reported as unreadable when all its watches are refused. That is false for Secrets, since an
+    /// object that refers to a missing Secret fails closed anyway.
     needs_a_part: bool,
 }
 
@@ -82,7 +84,7 @@ impl Whole {
         });
         let mut events = Vec::from_iter(listed);
         if self.needs_a_part && self.parts.iter().all(|part| part.is_forbidden) {
-            // The kind as a whole may not be read.
+            // All watches of the kind are refused, so report the whole kind as forbidden.
             events.extend(is_refusal.then_some(Event::Unread(Absence::Forbidden)));
         } else if self.parts.iter().all(|part| part.is_listed || part.is_forbidden) {
             self.is_listed = true;

@@ -132,7 +132,8 @@ impl Source {
         namespace: &str,
         name: Option<&str>,
     ) -> kube::Result<()> {
-        // Secrets and ConfigMaps get smaller pages, because `kubectl apply` copies the contents of an object into its metadata.
+        // Only metadata is listed, but Secrets and ConfigMaps still get smaller pages: `kubectl apply` copies their data into an
+        // annotation.
         let mut params = ListParams::default().limit(if kind.is_content() { 100 } else { 500 });
         let mut namespace = Some(namespace).filter(|namespace| !namespace.is_empty());
         // A tenant can write any text into a reference, and a list with a malformed selector would fail for ever.

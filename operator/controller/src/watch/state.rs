@@ -19,7 +19,7 @@ use crate::object::ManagedRef;
 pub struct ClusterState {
     /// Grows with every change of `objects` that is more than a status.
     pub revision: u64,
-    /// Grows with every new version of one of `objects` that does not raise `revision`.
+    /// Counts the updates of `objects` that do not raise `revision`, such as those that change only a status.
     pub unchanged_versions: u64,
     /// When the latest revisions of `objects` arrived, the newest last. A reader may have skipped earlier states.
     pub arrivals: VecDeque<(u64, Instant)>,
@@ -27,7 +27,7 @@ pub struct ClusterState {
     pub recent: RecentChanges,
     /// The objects that translation reads.
     pub objects: ObjectSet,
-    /// The objects whose latest versions are not in `objects`, if that has lasted for a while.
+    /// The changes that are missing from `objects` because they wait for a kind that cannot be read; `None` if there are none.
     pub waiting: Option<Arc<Overdue>>,
     /// The arrival time of each namespace's oldest change that is not in `objects` yet.
     pub waiting_since: BTreeMap<String, Instant>,
@@ -45,7 +45,8 @@ pub struct ClusterState {
     pub crds: BTreeMap<Kind, String>,
 }
 
-/// Maximum number of remembered arrival times. There is one every few milliseconds at most, and no state waits for seconds.
+/// Maximum number of entries in `arrivals`. At most one is added every few milliseconds, so they cover several seconds, which is
+/// longer than a reader lags behind.
 const MAX_ARRIVALS: usize = 1_000;
 
 impl ClusterState {
@@ -68,7 +69,8 @@ impl ClusterState {
         self.arrivals.iter().find(|(with_change, _)| *with_change > revision).map(|(_, arrived)| *arrived)
     }
 
-    /// Remembers when the first change since the last published state arrived, if any was more than a status.
+    /// Records when the first change of the current `revision` arrived. Does nothing if `revision` has not grown since the last
+    /// entry.
     pub(super) fn add_arrival(&mut self, arrived: Option<Instant>) {
         let is_new = self.arrivals.back().is_none_or(|(latest, _)| *latest < self.revision);
         let Some(arrived) = arrived.filter(|_| is_new) else { return };
@@ -78,7 +80,8 @@ impl ClusterState {
         self.arrivals.push_back((self.revision, arrived));
     }
 
-    /// Returns the kinds of which we see no object, whether there are any or not.
+    /// Returns the kinds whose objects the operator cannot see, each with the reason: lists fail, are forbidden, or the CRD is
+    /// missing.
     pub fn absent_kinds(&self) -> BTreeMap<Kind, Absence> {
         let absence = |name: &str| {
             if self.failing_kinds.contains(name) {

@@ -126,7 +126,8 @@ impl Store {
         true
     }
 
-    /// Passes on the Secrets and ConfigMaps that were fetched or dropped. They existed in the cluster before any waiting change.
+    /// Passes the Secrets and ConfigMaps that were fetched or dropped on toward translation. They get the resource version 0,
+    /// because they existed in the cluster before any held-back change.
     pub(super) fn pass_on_contents(&mut self) {
         for name in std::mem::take(&mut self.contents.changed) {
             self.pass_on(&ObjectSet::default(), name, Some(0));
@@ -134,7 +135,8 @@ impl Store {
     }
 
     fn pass_on(&mut self, before: &ObjectSet, name: ObjectRef, version: Option<u64>) {
-        // No route has waited for a kind that was never listed, so its policies must take effect at once.
+        // Routes were served without waiting for a kind that had never been listed. Its policies and supporting objects are
+        // therefore already late, and take effect at once.
         let is_overdue = !self.view.lists.sources.contains_key(&name.0)
             && matches!(name.0.role(), Role::Descendant | Role::Support);
         if !self.has_started || is_overdue {
@@ -149,7 +151,8 @@ impl Store {
         let served = &mut self.view.served;
         let before = served.managed.get(&name).cloned();
         served.managed.set(&name, object.clone());
-        // Skip unchanged autoscalers and PDBs, which are rewritten every few seconds. Applying other kinds needs their versions.
+        // Publish nothing if an autoscaler or PodDisruptionBudget has only a new `resourceVersion`, which happens every few
+        // seconds. For other kinds, the code that applies them needs to see each new version.
         let is_busy = ["HorizontalPodAutoscaler", "PodDisruptionBudget"].contains(&name.0);
         if is_busy && before.zip(object).is_some_and(|(before, object)| before.is_same(&object)) {
             return false;

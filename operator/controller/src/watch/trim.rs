@@ -51,7 +51,7 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
     if matches!(target, Input(Kind::ListenerSet | Kind::Ingress)) {
         metadata.managed_fields = written.map(status_writers);
     }
-    // Pods are adopted by Kubernetes, not by the operator.
+    // Keep the labels and the annotation by which the operator adopts an ownerless object. Kubernetes adopts pods itself.
     let is_adopted = matches!(target, Managed(_) | Input(Kind::Service)) && target != Managed("Pod");
     let marks = is_adopted.then(|| marks_of_orphan(metadata)).flatten();
     match target {
@@ -173,11 +173,13 @@ fn trim_input(kind: Kind, data: &mut Value) {
             keep(data, &["data", "type"]);
             let may_hold_credentials = data["type"] != TLS_SECRET_TYPE;
             if let Some(entries) = data.get_mut("data") {
-                // A password file stays whole: cutting it short would lock out some of its users without an error.
+                // Take password files out before the entries are truncated: a shortened file would lock out some users without an
+                // error.
                 let files = PasswordFile::DEFAULT_KEYS.iter().filter(|_| may_hold_credentials);
                 let files =
                     Vec::from_iter(files.filter_map(|name| entries.as_object_mut()?.remove_entry(*name)));
-                // An HTTPFilter may name any entry that is short enough.
+                // An HTTPFilter can read a credential from an entry of any name, so keep each entry that is short enough to be
+                // one.
                 let is_credential = |entry: &Value| {
                     may_hold_credentials
                         && entry.as_str().is_some_and(|it| it.len() <= MAX_CREDENTIAL.div_ceil(3) * 4)

@@ -59,8 +59,9 @@ impl View {
         namespaces.is_some_and(|namespaces| namespaces.contains(&collection.namespace))
     }
 
-    /// Returns the forbidden kinds that hold back all changes of a namespace (design/operator.md). If any other kind is
-    /// forbidden, the objects that refer to it fail closed.
+    /// Returns the kinds that the operator may not read in a namespace, and without which all changes there are held back:
+    /// policies, and required kinds other than Secret (design/operator.md). For other kinds, only the objects that refer to them
+    /// fail closed.
     pub fn freezing_kinds(&self, namespace: &str) -> BTreeSet<Kind> {
         let refused = self.refused.iter().filter(|(_, namespaces)| namespaces.contains(namespace));
         let freezes =

@@ -40,7 +40,8 @@ pub(crate) fn narrowest(listener: &Listener, of_route: Option<&Hostname>) -> Opt
         .or_else(|| of_route.or(own).cloned())
 }
 
-/// Returns the weakest protection of each backend, among the ways from a rule to it (exits) that `counts` selects.
+/// Returns the weakest protection with which a request can reach each backend. Only the ways from a rule to a backend (exits) for
+/// which `counts` is true are considered.
 pub(crate) fn weakest_ways(
     config: &Config,
     counts: fn(&Exit<'_>) -> bool,

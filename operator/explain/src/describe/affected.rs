@@ -38,7 +38,7 @@ fn affected_hosts<'c>(old: &'c Config, new: &'c Config) -> Option<BTreeSet<&'c H
             .changed_keys(&new.listeners)
             .chain(old.listener_limits.changed_keys(&new.listener_limits)),
     );
-    // The policies of an Ingress apply to its own routes. Others may apply anywhere.
+    // A policy that was generated from an Ingress affects only that Ingress's routes. Any other policy may affect all hosts.
     let policies = old
         .access_policies
         .changed_keys(&new.access_policies)
@@ -63,7 +63,7 @@ fn affected_hosts<'c>(old: &'c Config, new: &'c Config) -> Option<BTreeSet<&'c H
     hosts.into_iter().map(|host| host.filter(|host| !host.is_wildcard())).collect()
 }
 
-/// Returns the hostnames of a route, with `None` for all those of a listener.
+/// Returns the hostnames of a route on each of its listeners, with `None` where it takes all hosts of the listener.
 fn hosts_of(route: &Route) -> impl Iterator<Item = Option<&Hostname>> {
     route.attachments.iter().flat_map(|attached| {
         attached.hostnames.iter().map(Some).chain(attached.hostnames.is_empty().then_some(None))

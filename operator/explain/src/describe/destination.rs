@@ -105,7 +105,7 @@ impl Destination {
         keys.extend(of_service.map(|(port, _)| BackendKey::of_service(name.clone(), port)));
         let mut all = Vec::new();
         for destination in keys.iter().map(|key| Self::new(input, config, key)) {
-            // A Service that has lost its pods still stands for the workload of its name.
+            // If the Service selects no workload in the files, also count the workload with the same name as the Service.
             if destination.pods.is_empty() {
                 all.push(Self { pods: destination.ports_of(input.pods.named(name)), ..destination.clone() });
             }

@@ -476,8 +476,8 @@ pub const REDIRECTED: &str = "the request is redirected";
 /// The explanation that is shown when a filter responds with anything but a redirect.
 pub const FILTER_RESPONDS: &str = "a filter responds";
 
-/// Returns the response to all requests of a rule, if the gateway responds itself: that of a filter, or a failure. A rule without
-/// backendRefs is taken to be for the requests that its RegexRedirect matches.
+/// Returns the response if the Gateway responds to all requests of a rule itself, with a filter or a failure. If a rule has a
+/// RegexRedirect and cannot forward, as without backendRefs, the redirect is returned, as if its expression matched all requests.
 pub fn answer(rule: &RouteRule) -> Option<Answer> {
     let if_matched = rule.filters().iter().find_map(|filter| match filter {
         Filter::RegexRedirect(to) => Some(Answer::new(to.status_code, REDIRECTED)),

@@ -20,7 +20,8 @@ pub fn generated_for(config: &Config, route: &RouteName, rule: usize) -> Option<
 /// Returns whether a rule stands for no path of an Ingress, or only for its redirect to HTTPS.
 pub fn is_generated(config: &Config, route: &RouteName, rule: &RouteRule) -> bool {
     let path = config.route_origins.get(route).and_then(|origin| origin.rules.get(rule.index));
-    // Only the routes of Ingresses have colons in their names.
+    // A name that ends with `:http` is that of a route generated from an Ingress, since Kubernetes allows no colon in a route's
+    // name.
     path.is_some_and(|path| path.ingress.is_empty() || path.service.is_empty())
         || route.key.name.ends_with(":http") && rule.only_redirects_to_https()
 }

@@ -113,7 +113,7 @@ impl Shields {
                 _ => old.to_string() == new.to_string(),
             })
         };
-        // The placeholder policy for an invalid object goes away when the error is fixed, which is no loss.
+        // A placeholder policy closes the targets of an invalid object. It goes away when the error is fixed, which is no loss.
         let is_stand_in = |old: &Shield| matches!(old, Shield::Policy(name, _) if postern_translate::unread::is_made_up(name));
         let lost = self.all.iter().filter(|old| !newer.is_closed && !is_kept(old) && !is_stand_in(old));
         let mut lost = Vec::from_iter(lost.cloned());
@@ -175,7 +175,7 @@ pub fn losses(old_plan: &Plan, new_plan: &Plan) -> Vec<String> {
             )
         }));
     }
-    // Of `None`, `Some(false)` and `Some(true)`, the greater is the safer.
+    // `None` is cleartext, `Some(false)` TLS without verification, and `Some(true)` verified TLS, so a greater value is safer.
     let verifies = |backend: &Backend| backend.tls.as_ref().map(|tls| tls.verify != Some(LeafCheck::None));
     for (key, [before, now]) in super::successors::backends(old, new) {
         if now.fault.is_none() && verifies(now) < verifies(before) {
@@ -204,7 +204,8 @@ pub fn lifted_guards(old: &Config, new: &Config) -> impl Fn(Kind, &ObjectKey) ->
 
 fn of_address_sources(old: &Plan, new: &Plan) -> Option<String> {
     let fields = old.client_trust.changed_address_sources(&new.client_trust);
-    // `serve` applies these fields only if it is asked to, and they then show up in `variables`.
+    // `postern serve` applies these parameters only on request. If it does, their change also shows in the data plane's
+    // `variables`.
     let applies = !fields.is_empty() && old.variables != new.variables;
     (applies && has_shields(&old.config) && has_shields(&new.config)).then(|| {
         format!(
@@ -240,7 +241,7 @@ fn has_shields(config: &Config) -> bool {
 fn each_loss(old: &Config, new: &Config, mut visit: impl FnMut(Shield, String)) -> bool {
     let narrowed = super::affected::narrowed(old, new);
     let [old, new] = narrowed.as_ref().map_or([old, new], <[_; 2]>::each_ref);
-    // Comparing tables takes long, and many configurations have nothing to lose.
+    // Skip the slow comparison of routing tables if nothing has changed, or the old configuration protects nothing.
     if old == new || !has_shields(old) {
         return true;
     }

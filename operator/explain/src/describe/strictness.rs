@@ -27,12 +27,13 @@ pub fn exemptions<'p>(
     policy.exempt.iter().chain(challenges)
 }
 
-/// Returns true only if every request that fulfills all of these matches skips a policy.
+/// Returns true only if `policy` exempts every request that fulfills all matches in `wanted`. In case of doubt, returns false.
 pub fn skips(policy: &AccessPolicy, place: &Place<'_>, wanted: &[&Requests]) -> bool {
     exemptions(policy, place).any(|exemption| covers_any(exemption, wanted))
 }
 
-/// Returns the strongest protection that a request can have if it fulfills all of these matches.
+/// Returns an upper bound on the protection at `place` of the requests that fulfill all matches in `wanted`. A policy is left out
+/// only if it certainly exempts all of them.
 pub fn at_most(place: &Place<'_>, wanted: &[&Requests]) -> Protection {
     place.protection(|guard| skips(guard.policy, place, wanted))
 }
@@ -42,7 +43,7 @@ pub fn at_least(place: &Place<'_>, wanted: &[&Requests]) -> Protection {
     place.protection(|guard| exemptions(guard.policy, place).any(|exemption| may_apply(exemption, wanted)))
 }
 
-/// Returns false only if an exemption holds for no request that fulfills all of these matches.
+/// Returns whether an exemption may hold for a request that fulfills all matches in `wanted`. In case of doubt, returns true.
 pub fn may_apply(exemption: &Exemption, wanted: &[&Requests]) -> bool {
     let meets = |host: &Hostname| exemption.hostnames.iter().any(|exempt| exempt.intersect(host).is_some());
     !wanted.is_empty()
@@ -52,7 +53,7 @@ pub fn may_apply(exemption: &Exemption, wanted: &[&Requests]) -> bool {
         })
 }
 
-/// Returns true only if an exemption holds for all requests of one of the matches.
+/// Returns true only if one of the matches in `wanted` lies entirely within the exemption. In case of doubt, returns false.
 fn covers_any(
     Exemption { hostnames: exempt_hosts, request: exemption }: &Exemption,
     wanted: &[&Requests],
@@ -77,14 +78,16 @@ fn covers_any(
     })
 }
 
-/// Returns true only if some policy of the rule `new` still refuses each `wanted` request that `earlier` refused at `old`.
+/// Returns true only if each `wanted` request that the policy `earlier` refused at the rule `old` is still refused by some policy
+/// at the rule `new`. In case of doubt, returns false.
 pub fn is_kept(earlier: &Guard<'_>, old: &Place<'_>, new: &Place<'_>, wanted: &[&Requests]) -> bool {
     skips(earlier.policy, old, wanted)
         || new.enforced().any(|guard| {
             let mut applying = exemptions(guard.policy, new).filter(|exemption| may_apply(exemption, wanted));
             applying.all(|exemption| skips(earlier.policy, old, &[exemption]))
                 && is_as_strict(guard.policy, earlier.policy)
-                // The same authorization rules admit other users if another login vouches for the claims.
+                // The claims have to come from the same login: with another one, the same authorization rules may admit other
+                // users.
                 && identity_source(earlier, old).is_none_or(|source| identity_source(guard, new) == Some(source))
         })
 }
@@ -103,13 +106,14 @@ fn is_as_strict(new: &AccessPolicy, old: &AccessPolicy) -> bool {
             && keeps_prefix(new, old)
             && are_among(&new.trusted_addresses, &old.trusted_addresses)
             && keeps(&new.addresses, &old.addresses, |new, old| {
-                // A narrower allowed network beats a denied one, so a new list can admit more, too.
+                // An allowed network wins over a wider denied one, so even adding an `allow` list can admit more clients.
                 are_among(&old.deny, &new.deny)
                     && new.allow.is_some() == old.allow.is_some()
                     && keeps(&new.allow, &old.allow, |part, whole| are_among(part, whole) || old.deny.is_empty() && are_within(part, whole))
             })
             && keeps(&new.csrf, &old.csrf, |new, old| is_subset(new, old))
-            // Adding a first authentication method can admit more, because rules on claims begin to match.
+            // Adding authentication to a policy that had none can admit more, because its authorization rules on claims begin to
+            // match.
             && (old.authentication.is_empty() && old.authorization.is_none()
                 || new.authentication.is_empty() == old.authentication.is_empty() && is_subset(&new.authentication, &old.authentication))
             && keeps(&new.authorization, &old.authorization, |new, old| {
@@ -130,7 +134,8 @@ fn keeps_both_checks(new: &AccessPolicy, old: &AccessPolicy) -> bool {
     !new.external_is_alternative || old.external_is_alternative
 }
 
-/// Returns whether `new` caches the authorization service's approvals no longer, and for no more requests, than `old`.
+/// Returns whether `new` asks the authorization service at least as often as `old`: a cached approval does not last longer, and
+/// is not reused for more paths or queries.
 fn keeps_asking(new: &AccessPolicy, old: &AccessPolicy) -> bool {
     let Some(cache) = new.external_cache.filter(|_| old.external.is_some()) else { return true };
     old.external_cache.is_some_and(|earlier| {
@@ -147,7 +152,8 @@ fn cache(policy: &AccessPolicy) -> Option<&postern_config::AuthCache> {
     }
 }
 
-/// Returns whether `new` sends no more paths unchecked to the authorization service than `old`.
+/// Returns whether the `ownPathPrefix` of `new` lies within that of `old`. Requests below that prefix go straight to the
+/// authorization service, unchecked.
 fn keeps_prefix(new: &AccessPolicy, old: &AccessPolicy) -> bool {
     let was_own =
         |prefix: &String| old.external_prefix.as_ref().is_some_and(|earlier| is_below(prefix, earlier));
@@ -158,8 +164,8 @@ fn sends_prefix(policy: &AccessPolicy) -> bool {
     matches!(&policy.external, Some(ExternalCheck::Service(service)) if service.sends_prefix)
 }
 
-/// Returns the fields of a policy whose change can admit a request. Unlike [`is_kept`], it does not compare the settings of
-/// methods, nor what a service is asked.
+/// Returns the names of the AccessPolicy fields whose change from `old` to `new` may admit more requests. Unlike [`is_kept`], it
+/// ignores the settings within authentication methods, and what is sent to the authorization service.
 pub fn relaxed(old: &AccessPolicy, new: &AccessPolicy) -> Vec<&'static str> {
     let methods = old.authentication.len();
     let kept = [

@@ -14,7 +14,8 @@ pub fn backends<'c>(old: &'c Config, new: &'c Config) -> Vec<Succession<'c>> {
         changed.filter_map(|key| Some((key, [&**old.backends.get(key)?, &**new.backends.get(key)?]))),
     );
 
-    // A Backend filter is a part of the key, so a backendRef that loses its filter names another backend.
+    // A backend's key includes the Backend filter of its backendRef, so adding or removing that filter changes the key. Pair the
+    // keys that lose references with those that gain some, if they are equal without the filter.
     let added = added_references(old, new);
     let mut left: BTreeMap<BackendKey, Vec<&Backend>> = BTreeMap::new();
     for (key, _) in added.iter().filter(|(_, count)| **count < 0) {

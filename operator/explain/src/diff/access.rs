@@ -20,7 +20,8 @@ use crate::describe::policy::access::{Access, Checked, Covering};
 use crate::describe::sample;
 use crate::describe::strictness::Requests;
 
-/// The fields of a policy that its description states in full, or that follow from other fields.
+/// The fields of an AccessPolicy that a diff need not list: the text of its checks shows them in full, or they follow from
+/// others.
 const DESCRIBED: [&str; 14] = [
     "fault",
     "audits",
@@ -37,7 +38,7 @@ const DESCRIBED: [&str; 14] = [
     "externalFailsOpen",
     "externalPrefix",
 ];
-/// The fields of a policy that its description states in part.
+/// The fields of an AccessPolicy that the text of its checks shows only in part.
 const SUMMARIZED: [&str; 2] = ["authentication", "external"];
 
 /// The routing tables of one version of a Gateway, for requests and for connections.
@@ -220,8 +221,8 @@ impl Changes<'_, '_> {
     }
 }
 
-/// Returns the checks of a policy, and the fields that the checks do not state and that differ in the policy's `other` version. A
-/// check that only one version has needs no details.
+/// Returns one line for each check of a policy, and one for each field that those lines do not show and that differs in the
+/// `other` version of the policy. The fields of an `authentication` or `external` that `other` lacks entirely are left out.
 fn checks_and_fields(checked: &Checked, other: Option<&Checked>) -> Vec<String> {
     let mut lines = checked.checks.clone();
     let Some(other) = other else { return lines };
@@ -234,9 +235,10 @@ fn checks_and_fields(checked: &Checked, other: Option<&Checked>) -> Vec<String> 
     lines
 }
 
-/// Returns each version's descriptions of checks that the other lacks. A policy that is unchanged, under any name, yields none.
+/// Returns the lines about checks that only the old version has, and those that only the new version has. A policy that is
+/// unchanged or only renamed yields no line.
 ///
-/// `lines` gets a policy and its other version: the policy of the same name, or else a policy that may be the same one renamed.
+/// `lines` describes a policy, given its other version: the policy of the same name, or else one that may be it renamed.
 fn differing(
     sides: Both<&Access>,
     lines: impl Fn(&Checked, Option<&Checked>) -> Vec<String>,

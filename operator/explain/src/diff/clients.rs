@@ -14,8 +14,8 @@ use crate::input::{Input, UNREAD_VALUE};
 /// The values of the credentials of one kind, by name. A name has several while a key is rotated.
 type Entries = BTreeMap<String, BTreeSet<String>>;
 
-/// Returns a change for each policy that both versions of a Gateway have, as far as the policy's Secrets were read in both
-/// versions.
+/// Returns a change for each AccessPolicy that accepts other users or keys in the new version of a Gateway. Credentials are
+/// compared only if their Secrets were read in both versions.
 pub fn compare(inputs: [&Input; 2], [before, after]: [&Config; 2]) -> Vec<TrustChange> {
     if inputs.iter().any(|input| input.is_live()) {
         return Vec::new();
@@ -60,7 +60,8 @@ fn surplus<'e>(own: &'e Entries, other: &'e Entries) -> impl Iterator<Item = &'e
     differing.map(|(name, _)| name.as_str())
 }
 
-/// Returns the credentials of a policy by their kind, without the kinds whose Secret is only a placeholder.
+/// Returns the credentials that a policy accepts, by type: `user`, `API key` or `signing key`. A type is left out if its Secret
+/// was not read, and is only a placeholder.
 fn credentials(input: &Input, name: &str, policy: &AccessPolicy) -> Option<BTreeMap<&'static str, Entries>> {
     let key: ObjectKey = name.parse().ok()?;
     let is_assumed =

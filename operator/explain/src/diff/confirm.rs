@@ -28,7 +28,7 @@ pub fn examples(view: &mut GatewayView, [old, new]: [&Input; 2], gateway: &Objec
 fn caveat(sample: &Sample, input: &Input, gateway: &ObjectKey) -> Option<String> {
     let request =
         ExplainRequest::with_headers(sample.method.parse().ok()?, &sample.url, &sample.headers).ok()?;
-    // With credentials, the request gets past the Claims filters of its listener.
+    // Assume an authenticated user, so that a Claims filter of the listener does not refuse the request before routing.
     let request = ExplainRequest { user: Some("user".into()), ..request };
     let plan = input.translation.plans.get(gateway)?;
     let table = input.tables.of(gateway, &plan.config);

@@ -4,8 +4,8 @@ use postern_config::{Credential, Filter};
 
 use crate::input::UNREAD_VALUE;
 
-/// The Credential filters of a rule, in order. Two lists are equal unless a value is known to differ: headers and origins are
-/// compared with the other fields.
+/// The Credential filters of a rule, in order. Two lists are equal unless a secret value is known to differ. The header names and
+/// origins of the filters are ignored here, since they are compared with the rule's other settings.
 #[derive(Clone, Debug, Default, Eq)]
 pub struct Credentials(Vec<Credential>);
 

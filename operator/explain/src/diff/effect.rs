@@ -47,7 +47,7 @@ pub fn tables(version: &Policies<'_>, has_policies: bool) -> (RouteTable<Effect>
     config.backends.for_each_mut(|_, backend| {
         *backend = Arc::new(Backend { endpoints: endpoints.clone(), ..Backend::clone(backend) })
     });
-    // The IP families and zone hints of endpoints are no change of the manifests either.
+    // Also drop the balancing by IP family and zone: it comes from the endpoints, and not from the manifests.
     config.balancing.retain(|_, balancing| balancing.is_cluster_ip);
     let rules = RouteTable::build(&config, |route, whole, rule| {
         let is_ordered = whole
@@ -143,12 +143,13 @@ impl Effect {
         // comparison.
         let listener = Listener { hostname: None, guards: Guards::default(), ..listener.clone() };
         let mut settings = settings(&listener, version.config, backends);
-        // HTTP/3 shows only in the description (`parts`), so that is compared too.
+        // Whether HTTP/3 is offered shows only in the description (`parts`), so the description is compared too.
         settings.extend(parts.iter().cloned());
         Self { parts, guards, credentials: Credentials::default(), settings }
     }
 
-    /// Returns whether both versions have filters or a validation of clients that can refuse requests, with different settings.
+    /// Returns whether this effect and `old` both have access checks (authentication filters or client certificates), and these
+    /// differ.
     pub fn has_other_guards_than(&self, old: &Self) -> bool {
         !old.guards.is_empty() && !self.guards.is_empty() && self.guards != old.guards
     }

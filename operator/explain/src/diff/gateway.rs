@@ -140,7 +140,8 @@ fn places<'c>(
     })
 }
 
-/// Returns whether the new rule may admit more requests at the same level of protection. `access` reports a lower level.
+/// Returns whether the new rule may admit more requests although its level of protection is no lower, as when an authentication
+/// filter has other settings. The module `access` reports lower levels.
 fn loses_check(
     old: Option<&Place<'_>>,
     new: Option<&Place<'_>>,
@@ -163,7 +164,8 @@ fn is_of_generated_rule([old, new]: [&Config; 2], difference: &Difference<'_, Ef
     }
 }
 
-/// Returns whether a redirect to HTTPS gives way to another rule. Without a rule, nothing is served.
+/// Returns whether requests that were redirected to HTTPS now go to a rule that does something else. Having no rule does not
+/// count, since nothing is served then.
 fn ends_redirect_to_https(Difference { old, new, .. }: &Difference<'_, Effect>) -> bool {
     let redirects = |decision: &Decision<'_, Effect>| {
         decision.taken_by().map(|candidate| candidate.rule().rule().only_redirects_to_https())

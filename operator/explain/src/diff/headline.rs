@@ -44,15 +44,16 @@ struct Exempted {
 }
 
 impl Headline {
-    /// Returns whether requests may pass that were refused, or newly served requests pass without any check.
+    /// Returns whether requests that were refused may now pass, or requests that no rule took before are now served without any
+    /// check.
     pub fn may_weaken(&self) -> bool {
         self.exempted.is_some()
             || (self.may_admit_more && (self.old.is_some() || self.new == Protection::Open))
     }
 
-    /// Compares two versions. `old` is `None` if nothing took the requests.
+    /// Compares the protection of the same requests in the old and the new version. `old` is `None` if no rule took them before.
     pub(super) fn new(old: Option<&Side<'_>>, new: &Side<'_>) -> Self {
-        // The requests fulfill the matches of both versions.
+        // The compared requests are those that fulfill both the old rule's match and the new rule's match.
         let wanted = Vec::from_iter(old.and_then(|old| old.wanted.as_ref()).into_iter().chain(&new.wanted));
         let (before, after) = (old.map(|old| at_most(&old.place, &wanted)), at_most(&new.place, &wanted));
         let loses_check = |old: &Side<'_>| {
@@ -86,7 +87,8 @@ impl fmt::Display for Headline {
     }
 }
 
-/// Returns whether requests may get past a filter that they had to pass, or a rule serves what the old rule refused outright.
+/// Returns whether the `new` rule lacks a filter that checked requests at the `old` rule, or serves requests that `old` always
+/// refused.
 pub(super) fn opens_exit(old: &Place<'_>, new: &Place<'_>) -> bool {
     let [before, after] = [old.exits(), new.exits()];
     let refuses = |exits: &[Exit<'_>]| exits.iter().any(|exit| exit.kind == Kind::Refusal);
@@ -94,8 +96,8 @@ pub(super) fn opens_exit(old: &Place<'_>, new: &Place<'_>) -> bool {
         || !FilterChecks::new(&before).lost_in(&FilterChecks::new(&after), PartialEq::eq).is_empty()
 }
 
-/// Returns whether a listener has fewer means to refuse requests. A policy of the same rank does not make up for a lost filter or
-/// validation.
+/// Returns whether the `new` listener has fewer checks of its own than `old`: authentication filters and a required client
+/// certificate. Policies are not counted, since an equally strong policy does not make up for the loss of such a check.
 pub(super) fn opens_listener(old: &Listener, new: &Listener) -> bool {
     let [before, after] = [old, new].map(|listener| {
         let refuses = |filter: &Filter| matches!(filter, Filter::DirectResponse(_) | Filter::Fail(_));
@@ -109,7 +111,8 @@ pub(super) fn opens_listener(old: &Listener, new: &Listener) -> bool {
     after < before
 }
 
-/// Returns the exemptions that take the most protection from some of the wanted requests.
+/// Finds the exemptions of the `new` version that leave some `wanted` requests with less protection than before. Returns those
+/// that leave the weakest protection.
 fn exempted(old: Option<&Side<'_>>, new: &Side<'_>, wanted: &[&Requests]) -> Option<Exempted> {
     let mut weakened = BTreeSet::new();
     for guard in new.place.enforced() {
@@ -119,7 +122,8 @@ fn exempted(old: Option<&Side<'_>>, new: &Side<'_>, wanted: &[&Requests]) -> Opt
             let had_it = |earlier: &Guard<'_>, place: &Place<'_>| {
                 earlier.name == guard.name && exemptions(earlier.policy, place).any(|had| had == exemption)
             };
-            // An exemption that stays is judged alike in both versions, or every edit would seem to open it.
+            // For an exemption that both versions have, compare the lower bounds of the protection. Comparing the old upper bound
+            // with the new lower bound would report that exemption as a weakening after every edit.
             let before =
                 old.map(|old| match old.place.enforced().any(|earlier| had_it(earlier, &old.place)) {
                     true => at_least(&old.place, &requests),

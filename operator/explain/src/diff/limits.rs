@@ -112,7 +112,7 @@ pub(super) fn differing([old, new]: Both<&[CoveringLimit]>) -> Vec<Both<Option<&
     pairs
 }
 
-/// Returns the fields of a limit and its policy that its description may leave out.
+/// Returns the fields of a rate limit and of its policy that the limit's summary for people may not show.
 fn undescribed(limit: &CoveringLimit) -> Fields {
     let mut all = fields::except(limit.limit(), &["name", "matches", "key", "quota", "exemptAddresses"]);
     // Networks are listed without their positions, so that one new network is one line.

@@ -17,7 +17,8 @@ use crate::input::Input;
 
 /// The PosternParameters fields that change no response: the number of pods, the pace of rollouts, and who may set what.
 const EXEMPT_PARAMETERS: [&str; 5] = ["autoscaling", "disruption", "locked", "replicas", "rollout"];
-/// The path prefixes of the PosternParameters fields that are compared with the configuration, or by the module `trust`.
+/// The path prefixes of the PosternParameters fields that are compared elsewhere: as part of the translated configuration, or by
+/// the module `trust`.
 const COMPARED_PARAMETERS: [&str; 6] = [
     "dataPlane.clientAddress",
     "dataPlane.forwardClientCertificate",
@@ -79,7 +80,8 @@ pub fn compare(inputs: [&Input; 2], gateway: &ObjectKey, plans: [&Plan; 2]) -> V
         BTreeSet::from_iter(of_rules.chain(after.layer4_routes.values().flat_map(|route| route.backends())));
     for key in after.backends.keys().filter(|key| before.backends.contains_key(*key)) {
         let subject = format!("backend {key}");
-        // An open route may now lead to a protected application, or another service may decide about access.
+        // Another destination may weaken protection: a route without checks may now lead to a protected application, or an
+        // authorization check may go to another service.
         add(&subject, "another destination", destinations(versions, key), true);
 
         if let [Some(old), Some(new)] = versions.map(|version| version.protocol_of_health_check(key)) {
@@ -92,8 +94,9 @@ pub fn compare(inputs: [&Input; 2], gateway: &ObjectKey, plans: [&Plan; 2]) -> V
     changes
 }
 
-/// Returns where a backend leads in each version. Written endpoints count only if both versions have any. Otherwise the endpoints
-/// may just be unknown, like an assumed Service.
+/// Returns where a backend leads in the old and the new version. Hand-written endpoints are compared only if both versions have
+/// some, because a version without them may just not have been given its EndpointSlices. Nothing is compared for a placeholder
+/// Service.
 fn destinations(versions: [Version<'_>; 2], key: &BackendKey) -> [Fields; 2] {
     if versions.iter().any(|version| is_unread(version.input, Kind::Service, &key.object)) {
         return Default::default();
@@ -158,7 +161,7 @@ impl Version<'_> {
 
     fn rest_of_config(self) -> Fields {
         let Config {
-            // These parts are compared by what they do to requests.
+            // Other modules of `diff` compare the following fields, by their effect on requests.
             listeners: _,
             routes: _,
             layer4_routes: _,
@@ -174,15 +177,15 @@ impl Version<'_> {
             route_limits: _,
             certificates: _,
             authorities: _,
-            // These parts follow from the parameters, and from where pods run.
+            // The next three fields follow from the PosternParameters, and from where pods run.
             http3: _,
             balancing: _,
             zones: _,
-            // Only the operator adds these parts.
+            // Only the running operator fills in the next three fields.
             listener_groups: _,
             session_keys: _,
             ticket_keys: _,
-            // This part has only the names that logs and metrics show.
+            // `route_origins` has only the names that logs and metrics show, so it is not compared.
             route_origins: _,
             wildcard_certificates,
             domain_logins,
@@ -232,7 +235,8 @@ impl Version<'_> {
         Some(fields::of(&health.active.as_ref()?.http.as_ref()?.protocol, "protocol"))
     }
 
-    /// Returns the settings of a backend that only policies use, apart from those that `trust` and `settings` compare.
+    /// Returns the settings of a backend that no rule forwards to, such as an authorization service. The settings that the
+    /// modules `trust` and `settings` compare are left out.
     fn rest_of_backend(self, key: &BackendKey) -> Fields {
         let config = &self.plan.config;
         let Some(backend) = config.backends.get(key) else { return Fields::new() };

@@ -19,7 +19,8 @@ pub fn compare(inputs: [&Input; 2], configs: [&Config; 2]) -> Vec<TrustChange> {
         pods.iter().for_each(|port| _ = services.entry(port).or_default().insert(&key.object));
     }
     let existed = |port: &PodPort| !inputs[0].pods.named(&port.workload).is_empty();
-    // A new workload that has no other Service is a new version of the same application, or has only come into the files.
+    // Selecting a further workload may expose another application, unless the workload is new and no other Service selects it. It
+    // is then most likely a new version of the same application, or was just added to the files.
     let is_foreign = |port: &PodPort| existed(port) || services[port].len() > 1;
     let mut changes = Vec::new();
     for (key, after) in &new {

@@ -33,7 +33,7 @@ pub struct Reach {
     /// The number of logged requests that are concerned, if there is a log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests: Option<u64>,
-    /// The namespaces of the old and the new routes; none for a setting of a backend.
+    /// The namespaces of the routes that take the requests, before and after the change; empty for a setting of a backend.
     #[serde(skip)]
     pub(super) namespaces: BTreeSet<String>,
 }
@@ -48,11 +48,12 @@ impl Reach {
     }
 }
 
-/// Compares what `applied` returns for the requests that match no rule, and for those that a rule takes in both versions. Other
-/// requests are changes of routing. Returns the hosts that could not be compared.
+/// Compares the settings or limits that apply to requests in the old and the new version, as `applied` returns them. Requests
+/// that have a rule in only one version are skipped, since they are reported as changes of routing. Returns the hosts that could
+/// not be compared.
 ///
-/// `listeners` take the same requests in both versions. `changed` gets the two values wherever their `effect` may differ, with a
-/// function that adds those requests to a change.
+/// `listeners` pairs the old and new listeners that get the same requests. Wherever the `effect` of the two values may differ,
+/// `changed` gets both values and a function that adds the requests concerned to a `Reach`.
 pub fn compare<'c, K: Ord, V, E: PartialEq>(
     versions: &Both<Policies<'c>>,
     listeners: &[ListenerPair<'_>],
@@ -101,8 +102,9 @@ pub fn compare<'c, K: Ord, V, E: PartialEq>(
     undecided
 }
 
-/// Returns a configuration with only the routes of some listeners that have the same policies, and the first of those listeners.
-/// Comparing its tables also finds the requests that move to a rule where something else applies.
+/// Returns the configuration with only the routes of `listeners`, and the name of the first listener, which stands for all since
+/// they have the same policies. Comparing the routing tables of two such configurations also finds the requests that move to a
+/// rule with other policies.
 pub fn narrowed<'l>(version: &Policies<'_>, listeners: &BTreeSet<&'l str>) -> (Config, &'l str) {
     let is_kept = |attachment: &Attachment| listeners.contains(&*attachment.listener);
     let mut config = version.config.clone();

@@ -26,8 +26,8 @@ pub fn has_traffic_policies(versions: &Both<Policies<'_>>) -> bool {
     versions.iter().any(|it| !it.config.traffic_policies.is_empty())
 }
 
-/// Returns the settings that change, and the hosts that could not be compared. `listeners` take the same requests in both
-/// versions.
+/// Returns the settings that change, and the hosts that could not be compared. `listeners` pairs the old and new listeners that
+/// get the same requests.
 pub fn compare(
     versions: &Both<Policies<'_>>,
     listeners: &[ListenerPair<'_>],
@@ -91,7 +91,7 @@ impl Changes {
         let keys = old.backend_settings.changed_keys(&new.backend_settings);
         let users = LazyCell::new(|| users(new));
         for key in keys.filter(|it| old.backends.contains_key(*it) && new.backends.contains_key(*it)) {
-            // TLS and the standby are parts of the backend, which is compared with each rule.
+            // Skip `tls` and `fallback`: changes of those are already reported with each rule that uses the backend.
             let settings = versions.each_ref().map(|it| {
                 Vec::from_iter(
                     it.of_backend(key)

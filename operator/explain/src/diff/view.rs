@@ -141,7 +141,7 @@ pub enum Example {
 pub struct UndecidedHosts {
     /// The listener port.
     pub port: Port,
-    /// The hostname that covers the hosts.
+    /// The hostname, possibly a wildcard, whose requests could not all be compared.
     pub hostname: String,
     /// Why the requests could not be compared.
     pub because: String,

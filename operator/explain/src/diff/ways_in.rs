@@ -6,7 +6,8 @@ use crate::describe::access::{Place, Protection, weakest_ways};
 use crate::describe::destination::{Destination, Landmark};
 use crate::input::Input;
 
-/// The weakest protection of each application before a change. Exemptions do not count: they open only their own requests.
+/// The weakest protection with which requests could reach each application before a change. Exemptions of policies are ignored,
+/// since an exemption opens only the requests that it matches.
 pub struct WaysIn<'i> {
     weakest: BTreeMap<Landmark, Protection>,
     new: &'i Input,
@@ -19,7 +20,8 @@ impl<'i> WaysIn<'i> {
         for config in old.translation.plans.values().map(|plan| &*plan.config) {
             for (backend, protection) in weakest_ways(config, |exit| exit.serves()) {
                 for landmark in Destination::new(old, config, backend).into_landmarks() {
-                    // An invalid policy, as without its Secret, asks for no more than a login once it is valid.
+                    // Count `Login` at most. An invalid policy, such as one whose Secret is missing, refuses all requests now,
+                    // but would require no more than a login once it is valid.
                     let known = weakest.entry(landmark).or_insert(Protection::Login);
                     *known = protection.min(*known);
                 }
@@ -28,9 +30,10 @@ impl<'i> WaysIn<'i> {
         Self { weakest, new }
     }
 
-    /// Describes how requests that move from one rule to another get around the checks of a backend, if they do.
+    /// Describes how requests that move from the rule `old` to the rule `new` reach a backend with less protection than any rule
+    /// gave that backend before; `None` if they do not.
     pub fn bypass(&self, old: Option<&Place<'_>>, new: &Place<'_>) -> Option<String> {
-        // Backends that the requests reached before are skipped, since `access` reports a weaker protection of the same requests.
+        // Skip the backends that the old rule had too: the module `access` already reports if their requests get less protection.
         let known = Vec::from_iter(old.into_iter().flat_map(Place::exits).map(|exit| exit.backend));
         new.exits().iter().filter(|exit| exit.serves() && !known.contains(&exit.backend)).find_map(|exit| {
             let (backend, now) = (exit.backend?, exit.protection());

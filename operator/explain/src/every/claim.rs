@@ -1,6 +1,7 @@
 //! Describes the requests that could break one expectation of an `every` test. It may describe too many, but never too few.
 //!
-//! A region is a set of requests, matched as routing does. An exemption holds for fewer requests, and a limit counts more.
+//! A region is a set of requests, matched as routing does. That errs on the safe side: a policy's exemption holds for at most the
+//! requests of its region, and a rate limit counts at least those of its region.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -28,7 +29,8 @@ pub(super) enum Claim<'c> {
     Https,
     Namespace(&'c str),
     RateLimit,
-    /// No selected request is served. Any request that breaks this shows that the test selects something.
+    /// An internal claim that no selected request is served. A counterexample shows that the test selects at least one served
+    /// request.
     Unreached,
 }
 
@@ -139,7 +141,8 @@ impl<'c> Scope<'c> {
         for guard in self.barriers(&exit) {
             within.push(Some(self.exemptions(guard, &exit)).filter(|regions| !regions.is_empty())?);
         }
-        // An `every` test is about the path that the client sends. After a rewrite, routing may see any other.
+        // An `every` test selects the path that the client sends. If the listener rewrites paths, routing may see any path
+        // instead.
         let is_rewritten = exit
             .listener
             .filters
@@ -179,7 +182,8 @@ impl<'c> Scope<'c> {
         Some(Wanted { within, outside, tag: exit })
     }
 
-    /// Returns whether a connection that is forwarded as it is could break the expectation. It can carry any path and method.
+    /// Returns whether a connection that a TCP, TLS or UDP route forwards could break the test's expectation. Such a connection
+    /// can carry requests with any path and method.
     pub fn suspects_connection(&self, exit: &Exit<'c>, server_name: &str) -> bool {
         let every = &self.entry.every;
         let has_name = exit.listener.protocol.begins_with_tls();
@@ -188,7 +192,7 @@ impl<'c> Scope<'c> {
         };
         let has_all =
             |selector: &Selector| has_host(selector) && selector.conditions() == RouteMatch::default();
-        // A test about a host or a path is not about a database on another port.
+        // A test that selects only a host or a path is about HTTP, so it must not fail for a TCPRoute to a database, for example.
         let is_selected = every.backend.is_some() || has_all(every) || has_name && has_host(every);
         is_selected
             && self.applies(every, exit)
@@ -211,7 +215,8 @@ impl<'c> Scope<'c> {
             .collect()
     }
 
-    /// Returns whether an AccessPolicy with the checks of `policy` enforces the test's expectation.
+    /// Returns whether the AccessPolicy `guard` enforces the test's expectation, if its checks are those of `policy`: either its
+    /// own, or its own without the address checks.
     fn bars(&self, guard: &Guard<'c>, policy: &Arc<AccessPolicy>, exit: &Exit<'c>) -> bool {
         let least = if let Claim::Protection(least) = self.claim { least } else { Protection::Closed };
         let mut policy = Arc::clone(policy);
@@ -227,12 +232,14 @@ impl<'c> Scope<'c> {
         self.hidden_clients.iter().find(|hidden| hidden.misleads(exit.listener, exit.route))
     }
 
-    /// Returns the checks of an AccessPolicy, without those of addresses if the listener does not see real client addresses.
+    /// Returns an AccessPolicy as it works at this listener: without its address checks if the listener does not see real client
+    /// addresses.
     pub fn effective(&self, guard: Guard<'c>, exit: &Exit<'c>) -> &Arc<AccessPolicy> {
         self.misleading(exit).map_or(guard.policy, |_| &self.without_addresses[guard.name.as_str()])
     }
 
-    /// Returns why a listener does not see the real addresses of clients, if the test's expectation depends on them there.
+    /// Returns why the listener does not see the real addresses of clients, if the test's expectation relies on an address check
+    /// there.
     pub fn misplaced_trust(&self, exit: &Exit<'c>) -> Option<&'c HiddenClients> {
         let is_weakened = |guard: &Guard<'c>| {
             let rest = self.effective(*guard, exit);
@@ -244,7 +251,8 @@ impl<'c> Scope<'c> {
         self.misleading(exit).filter(|_| excepts_clients || exit.guards.iter().any(is_weakened))
     }
 
-    /// Returns the rules by which a policy allows everybody, if the expectation rests on its rules alone. They act as exemptions.
+    /// Returns the `allow` rules of a policy that admit every client, if the test expects `Restricted` and only the policy's
+    /// authorization rules can provide that. Such rules then count as exemptions.
     pub fn public_rules<'p>(&self, policy: &'p AccessPolicy) -> impl Iterator<Item = &'p AuthorizationRule> {
         let rests_on_rules = self.claim == Claim::Protection(Protection::Restricted)
             && Protection::of_addresses(policy).max(Protection::of_credentials(policy)) == Protection::Open;
@@ -316,7 +324,8 @@ fn region(path: PathMatch, method: Option<&str>) -> Rc<Region> {
     Region::new(Vec::new(), RouteMatch { path, method: method.map(String::from), ..RouteMatch::default() })
 }
 
-/// Returns whether policies may see another value than routing: gRPC-Web is translated, and the headers of nginx are added.
+/// Returns whether a header may change after routing, so that policies see another value than the route's match did. That happens
+/// to forwarding headers, to the headers of gRPC-Web, and on routes of Ingresses, which get the headers of nginx.
 fn changes_after_routing(header: &HeaderMatch, exit: &Exit<'_>) -> bool {
     ["forwarded", "via", "x-forwarded-"].iter().any(|start| header.name.starts_with(start))
         || exit.route.is_some_and(|route| {
@@ -326,7 +335,7 @@ fn changes_after_routing(header: &HeaderMatch, exit: &Exit<'_>) -> bool {
         })
 }
 
-/// Returns the requests that the rules of a policy deny by their path and method alone.
+/// Returns the requests that the `deny` rules of an AccessPolicy refuse for every client, judging by path and method alone.
 fn denied(policy: &AccessPolicy) -> Regions {
     let has_way_around =
         !policy.exempt.is_empty() || policy.exempts_solvers || policy.external_is_alternative;
@@ -351,7 +360,8 @@ fn of_rule(rule: &AuthorizationRule) -> Regions {
     regions
 }
 
-/// Returns whether a policy can refuse clients, and none gets around one of its checks.
+/// Returns whether an AccessPolicy can refuse clients, and no client can skip its checks: through a trusted address, a service
+/// that fails open, or a listener that cannot run HTTP checks.
 fn checks_everybody(policy: &AccessPolicy, exit: &Exit<'_>) -> bool {
     let needs_http =
         !policy.authentication.is_empty() || policy.authorization.is_some() || policy.external.is_some();
@@ -361,7 +371,8 @@ fn checks_everybody(policy: &AccessPolicy, exit: &Exit<'_>) -> bool {
         && !(needs_http && exit.listener.protocol.is_layer4())
 }
 
-/// Returns a policy as it is for a client that can have any address.
+/// Returns a copy of an AccessPolicy whose address checks all come out in the client's favor, as for a client that can forge its
+/// address.
 fn without_addresses(policy: &AccessPolicy) -> Arc<AccessPolicy> {
     let mut rest = AccessPolicy { addresses: None, ..policy.clone() };
     if !rest.trusted_addresses.is_empty() {

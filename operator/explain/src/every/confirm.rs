@@ -49,11 +49,12 @@ pub struct Counterexample {
 enum Peer {
     /// A client with this address.
     Client(IpAddr),
-    /// Any client, which poses as a proxy.
+    /// A client at any address, which poses as a proxy and names another client address in a header.
     Forger,
 }
 
-/// Returns the counterexample, or else why the test is undecided: requests like this one may get through.
+/// Runs a request that may break the test through the pipeline, and returns it as a counterexample if it gets through. Otherwise
+/// fails with the reason why the test is undecided, since a similar request may still get through.
 pub(super) fn confirm<'c>(
     scope: &Scope<'c>,
     pipeline: &Explainer,
@@ -95,7 +96,8 @@ pub(super) fn confirm<'c>(
     ))
 }
 
-/// Returns a request with which any client gets through by naming another address, if the Gateway believes such a header.
+/// Returns a counterexample in which a client gets through by forging an allowed address in a header such as `X-Forwarded-For`;
+/// `None` if the Gateway does not trust such a header, or the request is still refused.
 fn forge<'c>(
     scope: &Scope<'c>,
     pipeline: &Explainer,
@@ -114,7 +116,8 @@ fn forge<'c>(
     })
 }
 
-/// Returns the route that actually takes a possible counterexample, if that is not the route that was expected to.
+/// Returns the route that the pipeline selects for `sample`, if that is not the route of `exit`: both match equally well, and the
+/// other route wins the tie.
 fn winner_of_tie(pipeline: &Explainer, sample: &SampleRequest, exit: &Exit<'_>) -> Option<RouteName> {
     let own = exit.route.filter(|route| exit.listener.filters.is_empty() && !route.key.is_converted())?;
     let (taker, _) = pipeline.request(&to_request(sample, exit)?.question()).rule?;
@@ -204,7 +207,8 @@ fn clients<'c>(scope: &Scope<'c>, exit: &Exit<'c>) -> impl Iterator<Item = IpAdd
     [ANY_CLIENT].into_iter().chain(favored)
 }
 
-/// Runs a request without credentials, and then with them. Returns under which conditions it fails the test.
+/// Runs a request through the pipeline without credentials, and then with them. If it breaks the test's expectation, returns what
+/// it needs for that, such as `with valid credentials`.
 fn send<'c>(
     scope: &Scope<'c>,
     pipeline: &Explainer,

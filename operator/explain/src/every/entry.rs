@@ -153,7 +153,8 @@ impl BackendName {
         self.names(backend) || self.aliases.contains(backend)
     }
 
-    /// Returns under which condition a backend with another name is this one.
+    /// Returns a note that `backend` is selected only because it may share endpoints with the named backend; `None` if it has
+    /// that name.
     pub fn condition_for(&self, backend: &BackendKey) -> Option<String> {
         (!self.names(backend)).then(|| {
             format!("{backend} can have the endpoints of {}; if it has not, add it to `except`", self.object)

@@ -52,7 +52,8 @@ enum Found {
 pub fn prove(input: &Input, entry: &Entry) -> Result<Proof, GatewayError> {
     let gateways = input.plans(entry.every.gateway.as_ref())?;
     let mut entry = entry.clone();
-    // Only the selected backend gets aliases. A backend in `except` stands for its name alone.
+    // The backend in `every` also stands for all backends that may share its endpoints. A backend in `except` stands only for
+    // itself.
     entry.every.backend.iter_mut().for_each(|backend| backend.find_aliases(input));
     let entry = &entry;
     let mut proof = Proof::default();
@@ -95,8 +96,8 @@ pub fn rules(input: &Input, entry: &Entry) -> BTreeSet<String> {
     rules
 }
 
-/// Returns up to `wanted` checks that the test's requests pass. Fails with the reason if finding no counterexample proves
-/// nothing.
+/// Returns the names of the checks that make the test hold, such as `AccessPolicy shop/login`, and stops searching once it has
+/// `wanted` of them. Fails with the reason if the lack of a counterexample is no proof, as when the test selects no request.
 fn grounds(
     input: &Input,
     gateways: &[(&ObjectKey, &Config)],
@@ -166,7 +167,8 @@ fn refute(
     Ok(doubt.map_or(Found::Nothing, Found::Undecided))
 }
 
-/// Visits the requests and connections that could break a test, until `visit` returns `true`. Returns why some were left out.
+/// Calls `visit` with the requests and connections that could break a test, until it returns `true`. If some requests could not
+/// be examined, returns the reason.
 ///
 /// `consider` gets the backends, mirrors and responses of all rules, whether or not a selected request takes them.
 fn search<'c>(

@@ -14,7 +14,8 @@ use crate::input::Input;
 use crate::input::gaps::words::{self, Words};
 use crate::input::gaps::{self, Question};
 
-/// The reasons of conditions that cannot hide a reachable rule. A listener without its certificate keeps its routes.
+/// The condition reasons that do not indicate that the cluster serves more than the files show. For example, a listener whose
+/// certificate is missing still has its routes in the routing table.
 const HARMLESS: [&str; 5] = [
     "InvalidCertificateRef",
     "ListenersNotResolved",
@@ -59,25 +60,28 @@ fn may_hide_requests(condition: &Condition) -> bool {
     is_problem && !HARMLESS.contains(&condition.reason.as_str())
 }
 
-/// Returns whether a problem is confined to another Gateway, other hosts or another namespace than the test selects. The names of
-/// backends confine nothing, since a missing Service can be an alias of any other.
+/// Returns whether the problem in a condition cannot affect the test, because it concerns only another Gateway, other hosts or
+/// another namespace. Another backend name is not enough, since a missing Service could be an alias of the selected one.
 fn is_unrelated(input: &Input, entry: &Entry, of: &Conditions<'_>, condition: &Condition) -> bool {
     let (Part::Parent(parent), objects) = (of.part, &input.snapshot.objects) else { return false };
     let key = parent.key(of.namespace);
     let is_elsewhere =
         parent.kind == Kind::Gateway && entry.every.gateway.as_ref().is_some_and(|own| *own != key);
     if of.kind.as_str().ends_with("Policy") {
-        // A status with the maximum number of ancestors can leave out the selected Gateway.
+        // A policy's status lists at most `MAX_ANCESTORS` ancestors. With more, the problem may also concern the unlisted
+        // selected Gateway.
         return is_elsewhere && objects.gateways.len() + objects.listener_sets.len() <= MAX_ANCESTORS;
     }
-    // Once it is accepted, a route can take hostnames from others.
+    // A route that is not accepted always matters: once the missing object lets it be accepted, it can take hostnames from other
+    // routes.
     condition.kind != "Accepted"
         && (is_elsewhere
             || is_for_other_hosts(input, entry, of.kind, ObjectKey::new(of.namespace, of.name))
             || is_kept_out(input, entry, of.namespace))
 }
 
-/// Returns whether the routes of a namespace cannot lead to the selected Service. Even through an alias, they need a grant.
+/// Returns whether the routes of `namespace` cannot reach the Service that the test selects, because no ReferenceGrant permits
+/// it. They would need the grant even to reach it through an ExternalName Service.
 fn is_kept_out(input: &Input, entry: &Entry, namespace: &str) -> bool {
     let (Some(named), objects) = (&entry.every.backend, &input.snapshot.objects) else { return false };
     let own = &named.object.namespace;
@@ -89,7 +93,8 @@ fn is_kept_out(input: &Input, entry: &Entry, namespace: &str) -> bool {
         && !grants.any(|(_, grant)| grant.spec.from.iter().any(|from| from.namespace == namespace))
 }
 
-/// Returns the names of the selected backend and its aliases, unless a policy or a filter leads to one of them too.
+/// Returns the names of the backend that the test selects and of the backends that may share its endpoints. `None` if the test
+/// selects no backend, or if a policy or an HTTPFilter refers to one of them, so that routes can reach it indirectly.
 fn selected_backends(input: &Input, entry: &Entry) -> Option<Words> {
     let (named, objects) = (entry.every.backend.as_ref()?, &input.snapshot.objects);
     let backends = input.translation.plans.values().flat_map(|plan| plan.config.backends.keys());
@@ -100,7 +105,8 @@ fn selected_backends(input: &Input, entry: &Entry) -> Option<Words> {
     (!is_mentioned).then_some(names)
 }
 
-/// Returns whether an object is an AccessPolicy only for routes with other hosts, or with other backends than `selected`.
+/// Returns whether the object with the conditions `of` is an AccessPolicy that cannot affect the test: it targets only routes for
+/// other hosts than the test's, or routes that use none of the `selected` backends.
 fn guards_others(input: &Input, entry: &Entry, of: &Conditions<'_>, selected: Option<&Words>) -> bool {
     let objects = &input.snapshot.objects;
     let is_other = |Reference { kind, key, .. }: &Reference| {

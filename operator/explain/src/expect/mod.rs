@@ -125,7 +125,8 @@ impl Expected {
         *self == Self::default()
     }
 
-    /// Returns the backendRefs that `path`, `host` and `headers` are about: those of `backend`, or else all that get the request.
+    /// Returns the backendRefs whose request is compared with the expected `path`, `host` and `headers`: those for the expected
+    /// `backend`, or else all that get the request.
     fn shares<'e>(&self, explained: &'e Explained) -> Vec<&'e Share> {
         let is_named = |share: &Share| share.with_active_standby().any(|share| share.backend == self.backend);
         let has_named = self.backend.is_some() && explained.backends.iter().any(is_named);
@@ -179,7 +180,7 @@ fn header_difference(
     };
     let mut values = shares.iter().flat_map(|share| &share.sent).map(value).peekable();
     let found = match values.peek() {
-        // In a split, the other backends can get the request while the named one does not.
+        // No request was sent to the expected backend. With weighted backends, it can have an error response of its own.
         None => {
             shares.iter().find_map(|share| share.answer.as_ref()).map_or_else(|| outcome(explained), answered)
         }

@@ -6,7 +6,7 @@ use std::path::Path;
 use postern_translate::kinds::Kind;
 use postern_translate::manifest::Duplicate;
 
-/// The files that define a Gateway which is defined more than once. Each definition belongs to one cluster.
+/// The files that define the same Gateway as another file. Each such file is taken to belong to a different cluster.
 #[derive(Clone, Default)]
 pub struct Clusters(BTreeSet<String>);
 
@@ -22,7 +22,8 @@ impl Clusters {
         !self.0.is_empty()
     }
 
-    /// Returns whether two files lie closest to different versions of the Gateways, so that their routes never meet.
+    /// Returns whether two files belong to different clusters, so that their routes never share a Gateway. A file belongs to the
+    /// cluster whose Gateway definition is nearest in the folder tree.
     pub(crate) fn are_apart(&self, one: &str, other: &str) -> bool {
         self.are_mixed() && self.closest(one).is_disjoint(&self.closest(other))
     }

@@ -163,7 +163,8 @@ impl Input {
         used
     }
 
-    /// Leaves out the Gateways that a namespace does not use. The others keep all routes, since any may take its requests.
+    /// Leaves out the Gateways that `namespace` does not use. The remaining Gateways keep the routes of all namespaces, since any
+    /// of those may take requests from the routes of `namespace`.
     pub fn select(&mut self, namespace: &str) {
         let used = BTreeSet::from_iter(self.gateways_of(Some(namespace)).into_iter().cloned());
         self.translation.plans.retain(|gateway, _| used.contains(gateway));

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use postern_config::ObjectKey;
 use postern_translate::manifest::PodTemplate;
 
-/// The templates of pods in files. A cluster has none, because its EndpointSlices tell more.
+/// The pod templates of the workloads in manifest files. It is empty for a cluster, whose EndpointSlices show the real pods.
 #[derive(Clone, Default)]
 pub struct Pods {
     by_name: Arc<BTreeMap<ObjectKey, Vec<Arc<PodTemplate>>>>,

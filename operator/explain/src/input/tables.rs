@@ -31,9 +31,9 @@ impl Tables {
         Arc::clone(tables.entry(gateway.clone()).or_insert_with(build))
     }
 
-    /// Returns the pipeline of a Gateway. Fails if its settings are invalid, or the operating system provides no thread.
+    /// Returns the request pipeline of a Gateway. Fails if its settings are invalid, or the operating system provides no thread.
     ///
-    /// A backend whose endpoints are unknown is assumed to have one, which decides between it and its standby.
+    /// A backend whose endpoints are unknown is assumed to have one, so that its requests do not fail over to its standby.
     pub(crate) fn explainer(
         &self,
         input: &Input,

@@ -60,7 +60,8 @@ pub(super) fn check(
             false => EXPLAINED.contains(&reason.as_str()) && known.contains(&finding.object),
         };
         if !is_repeated && seen.insert((of.kind, key.clone(), message)) {
-            // In a cluster, references to unreadable objects count as valid, so only grants, labels and rivals can be overlooked.
+            // The condition may be wrong if not all objects were read. In a cluster, references to unreadable objects count as
+            // valid, so only conditions that depend on ReferenceGrants, namespace labels or conflicting objects can be wrong.
             let may_be_wrong =
                 input.is_partial && (!input.is_live() || OF_SURROUNDINGS.contains(&reason.as_str()));
             let is_certain = !may_be_wrong && (meant.is_some() || is_certain(input, &of, condition));
@@ -83,18 +84,19 @@ fn place(of: &Conditions<'_>) -> String {
 /// Returns whether a condition refuses something, and no object outside the input can change that.
 fn is_certain(input: &Input, of: &Conditions<'_>, condition: &Condition) -> bool {
     let depends_on_others = |condition: &Condition| {
-        // The message of a route has a part for each rule.
+        // A route's message has one part for each rule. Other objects can fix it only if each part names a missing object or
+        // grant.
         OF_SURROUNDINGS.contains(&condition.reason.as_str())
             || condition
                 .message
                 .split("; rule ")
                 .all(|part| part.contains(ABSENT) || part.contains("ReferenceGrant"))
     };
-    // Listeners and policies are not accepted while a reference is unresolved.
+    // A listener or policy is not accepted while one of its references is unresolved, which another object may fix as well.
     let is_consequence = ["Invalid", "NoValidCACertificate"].contains(&condition.reason.as_str())
         && of.conditions.iter().any(|cause| cause.kind == "ResolvedRefs" && depends_on_others(cause));
     let has_gateways = !input.translation.plans.is_empty();
-    // A route may list more parents than its hostnames need.
+    // A parent without a matching hostname is no certain mistake if the route is served at another parent.
     let is_spare_parent = condition.reason == "NoMatchingListenerHostname"
         && of.kind.as_route().is_some_and(|kind| {
             let name = RouteName { kind, key: ObjectKey::new(of.namespace, of.name) };
@@ -130,7 +132,7 @@ fn misspelled_service<'a>(message: &str, unused: &[&'a ObjectKey]) -> Option<&'a
     message.split("Service `").skip(1).find_map(|rest| {
         let (name, _) = rest.split_once("` ").filter(|(_, why)| why.starts_with(ABSENT))?;
         let key: ObjectKey = name.parse().ok()?;
-        // `menu-v1` and `menu-v2` are two Services.
+        // Names that differ in digits, such as `menu-v1` and `menu-v2`, are different Services and not misspellings.
         let digits = |name: &str| String::from_iter(name.matches(char::is_numeric));
         let others = unused
             .iter()
@@ -139,7 +141,8 @@ fn misspelled_service<'a>(message: &str, unused: &[&'a ObjectKey]) -> Option<&'a
     })
 }
 
-/// Finds missing targets of protecting policies, and misspelled ones of TLS policies. No condition says so while any exists.
+/// Finds the missing targets of protecting policies, and the probably misspelled targets of backend TLS policies. No condition
+/// reports them as long as another target of the policy exists.
 fn missing_targets(linted: &Linted) -> Reported {
     let (objects, mut reported) = (&linted.input.snapshot.objects, Reported::default());
     let names = objects.names();
@@ -158,7 +161,8 @@ fn missing_targets(linted: &Linted) -> Reported {
             let of_kind = || names.iter().filter(|(other, _)| *other == kind).map(|(_, other)| other);
             let neighbors = of_kind().filter(|other| other.namespace == key.namespace);
             let meant = nearest(&key.name, neighbors.map(|other| other.name.as_str()));
-            // Services often come from elsewhere, and translation has a note about each missing one.
+            // Report the missing Service of a TLS policy only if a similar name exists. Services are often deployed separately,
+            // and translation already notes each missing one.
             if has_tls && meant.is_empty() {
                 continue;
             }

@@ -10,7 +10,7 @@ use super::{Finding, FindingKind, Linted};
 
 /// Translates without each ReferenceGrant in turn. Grants that change nothing can be removed, all together.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
-    // Objects that may not be read, or are invalid, may need the grants.
+    // Report nothing if objects are unreadable or invalid, since they may need the grants.
     let mut invalid = linted.input.snapshot.objects.invalid.keys();
     if linted.input.is_partial || invalid.any(|(kind, _)| kind.has_status()) {
         return Vec::new();
@@ -45,7 +45,8 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     findings
 }
 
-/// Returns whether files have no Gateway or route in a namespace, but some that `kubectl apply -n` or Kustomize may put there.
+/// Returns whether a namespace may get Gateways or routes on deployment: the files have none in it, but have some in the default
+/// namespace, which `kubectl apply -n` or Kustomize may put there.
 fn may_get_objects(linted: &Linted, namespace: &str) -> bool {
     let objects = &linted.input.snapshot.objects;
     let has_any = |namespace: &str| {
@@ -58,7 +59,8 @@ fn may_get_objects(linted: &Linted, namespace: &str) -> bool {
     !linted.input.is_live() && !has_any(namespace) && has_any(DEFAULT_NAMESPACE)
 }
 
-/// Returns whether a namespace, or a route in it, has a Gateway that is another controller's or unread, and may need grants.
+/// Returns whether a namespace has a Gateway, or a route to a Gateway, that is not served here because it is another controller's
+/// or was not read. Such objects may need ReferenceGrants.
 fn has_others(linted: &Linted, namespace: &str) -> bool {
     let (objects, plans) = (&linted.input.snapshot.objects, &linted.input.translation.plans);
     let is_anothers = |gateway: &ObjectKey| !plans.contains_key(gateway);

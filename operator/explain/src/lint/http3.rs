@@ -6,7 +6,8 @@ use postern_translate::kinds::Kind;
 
 use super::{Finding, FindingKind, Linted};
 
-/// Warns once for each Gateway and cause of missing HTTP/3. Statuses do so only for listeners whose certificate was read.
+/// Warns about listeners that cannot offer HTTP/3, once for each Gateway and cause. The Gateway's status has such a warning too,
+/// but only for listeners whose certificate was read.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let mut warnings = Vec::new();
     for (gateway, plan) in &linted.input.translation.plans {

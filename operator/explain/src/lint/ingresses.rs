@@ -30,7 +30,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     findings.chain(of_config_maps(linted)).collect()
 }
 
-/// Returns a finding for each key of ingress-nginx's ConfigMaps that is not applied, unless it is waived.
+/// Returns a finding for each key of ingress-nginx's ConfigMaps that Postern does not apply, unless `--ingress-waive` names it.
 fn of_config_maps(linted: &Linted) -> Vec<Finding> {
     let snapshot = &linted.input.snapshot;
     let Some(settings) = &snapshot.settings.annotations else { return Vec::new() };
@@ -92,7 +92,8 @@ pub(super) fn lost_challenges(linted: &Linted) -> Vec<Finding> {
     }))
 }
 
-/// Returns the objects that get ACME challenges below a wildcard, though their namespace has neither Ingress nor listeners.
+/// Returns the routes and Ingresses of other namespaces that would get the ACME challenges for the hosts of an Ingress's
+/// `wildcard`. The namespaces of that Ingress and of its listeners do not count as other namespaces.
 fn strangers(
     table: &RouteTable<()>,
     gateway: &ObjectKey,

@@ -22,7 +22,7 @@ listed_kinds! {
         WideExemption,
         /// An exempt host reaches the routes of other hosts.
         ExemptHost,
-        /// A listener does not verify certificates with the CA of a policy.
+        /// A policy requires client certificates from a CA with which the listener does not verify them.
         OtherAuthority,
         /// Clients send credentials in cleartext.
         CleartextCredentials,
@@ -32,11 +32,11 @@ listed_kinds! {
         UnwrittenHeader,
         /// A policy reads a header that only a policy in audit mode writes.
         AuditedHeader,
-        /// A policy refuses everyone for whom another one writes a header.
+        /// A policy denies every request with a header that another policy writes, and so refuses all clients of that policy.
         DeniedIdentity,
         /// A policy reads a credential that another one at its level replaces.
         ReplacedCredential,
-        /// A login gives way to a policy that identifies nobody.
+        /// A policy with a login is replaced by a policy that authenticates nobody.
         LiftedLogin,
         /// A login cannot be completed.
         BrokenLogin,
@@ -64,11 +64,11 @@ listed_kinds! {
         UnverifiedBackend,
         /// A standby backend gets requests without the checks of its own rules.
         ExposedStandby,
-        /// A cache shares responses that state no lifetime.
+        /// A cache serves one client's response to others although the backend has not said for how long it may be cached.
         SharedResponses,
         /// A key of ingress-nginx's ConfigMap is not applied.
         UnappliedKey,
-        /// Another namespace gets the ACME challenges below a wildcard host.
+        /// A route of another namespace gets the ACME challenges for the hosts of an Ingress's wildcard.
         LostChallenges,
         /// No request reaches a rule, a match or a hostname.
         Unreached,

@@ -11,7 +11,8 @@ use super::{Finding, FindingKind, Linted};
 use crate::describe::access::{Place, Protection};
 use crate::describe::{self, first_few};
 
-/// Which rules give their requests a value for an identity part of a limit's key, such as a claim.
+/// Whether the rules that a rate limit covers authenticate requests, so that a part of the limit's key, such as a claim, has a
+/// value.
 #[derive(Default)]
 struct Coverage {
     is_provided_anywhere: bool,

@@ -133,7 +133,8 @@ impl Linted<'_> {
         }
         findings.extend(ingresses::check(self));
         findings.retain(|finding| shows(&finding.namespace));
-        // A rule without a backend can be intended, so it leaves the exit code and the list of findings as they are.
+        // The following checks find things that can be intended, such as a rule without a backend. Their results are only
+        // warnings, which do not change the exit code.
         warnings.extend(backendless::check(self));
         warnings.extend(matches::on_removed_headers(self));
         warnings.extend(side_effects::check(self));

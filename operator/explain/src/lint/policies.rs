@@ -19,7 +19,8 @@ struct Fate {
     is_in_force: bool,
     /// The origins of the values that override the setting.
     overridden_by: BTreeSet<String>,
-    /// Whether one of the overriding values is not enforced, as when a route overrides a default.
+    /// Whether the setting is overridden somewhere by a value without `enforce`, as when a route's policy overrides a Gateway's
+    /// default.
     yields: bool,
     /// The rules whose own field overrides the setting.
     own_fields: BTreeSet<String>,
@@ -100,8 +101,8 @@ fn unused(linted: &Linted, &AnyDescendant { kind, key, .. }: &AnyDescendant<'_>)
     linted.finding(FindingKind::NoEffect, kind, key, "spec", fact, hint)
 }
 
-/// Finds a policy that is overridden everywhere, or its settings that are locked out everywhere. A single default that all
-/// present routes override is no finding, since it is there for the next route.
+/// Finds a policy whose settings are all overridden everywhere, or single settings that an enforced setting overrides everywhere.
+/// A single default that all current routes override is not reported, since future routes may use it.
 fn overridden(linted: &Linted, object: &AnyDescendant<'_>, fates: &BySetting) -> Vec<Finding> {
     let hint = format!(
         "remove it, or use `postern policy --affected-by {}/{}` to see what overrides it",
@@ -123,7 +124,7 @@ fn overridden(linted: &Linted, object: &AnyDescendant<'_>, fates: &BySetting) ->
         .collect()
 }
 
-/// Finds the enforced settings that rules override with their own fields.
+/// Finds the settings in a TrafficPolicy's `enforce` that rules still override with their own `timeouts` or `retry`.
 fn unenforced(linted: &Linted, object: &AnyDescendant<'_>, fates: &BySetting) -> Vec<Finding> {
     let policy = linted.input.snapshot.objects.traffic_policies.get(object.key);
     let enforced = policy.filter(|_| object.kind == Kind::TrafficPolicy).into_iter();
@@ -148,7 +149,8 @@ fn unenforced(linted: &Linted, object: &AnyDescendant<'_>, fates: &BySetting) ->
     findings.collect()
 }
 
-/// Finds a setting that needs single endpoints, of a backend whose only endpoint is its cluster IP.
+/// Finds a BackendPolicy setting that works on individual endpoints, such as load balancing, and so has no effect because the
+/// Gateway sends the backend's requests to the cluster IP.
 fn behind_cluster_ip(
     linted: &Linted,
     gateway: &ObjectKey,

@@ -13,12 +13,14 @@ pub(super) fn check(linted: &Linted) -> Reported {
     let (input, translation) = (&linted.input, &linted.input.translation);
     let mut risks =
         BTreeSet::from_iter(translation.risks.iter().map(|found| (found.kind, &found.object, &found.risk)));
-    // Conditions report the invalid policies, and the checks of `access` have findings that name listeners and policies.
+    // Drop the risks that are reported elsewhere: conditions report invalid policies, and the module `access` reports skipped
+    // checks and unwritten headers with the names of the listeners and policies.
     risks.retain(|(_, _, risk)| {
         !risk.kind.invalidates() && !matches!(risk.kind, RiskKind::SkippedChecks | RiskKind::UnwrittenHeader)
     });
     if input.is_live() && input.is_partial {
-        // Keep only the risks that statuses confirm: the operator knows the parameters and policies that this user may not read.
+        // This user cannot read all of the cluster's parameters and policies, but the operator can. So keep only the risks that
+        // the operator also reports in statuses.
         let confirmed = conditions::warnings(&translation.statuses);
         risks.retain(|(kind, key, risk)| {
             confirmed.iter().any(|said| {

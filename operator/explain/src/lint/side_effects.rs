@@ -33,7 +33,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     warnings
 }
 
-/// Finds compression whose author has not chosen the types.
+/// Finds compression without `types`. The default types include JSON, whose ETags then become weak and fail `If-Match`.
 fn weak_etags(linted: &Linted, key: &ObjectKey, policy: &TrafficPolicy) -> Option<Finding> {
     let written = linted.input.snapshot.objects.traffic_policies.get(key)?.spec.compression.as_ref()?;
     let fact = "JSON is compressed by default, which makes its ETag weak, so a later request with `If-Match` gets 412";
@@ -43,7 +43,8 @@ fn weak_etags(linted: &Linted, key: &ObjectKey, policy: &TrafficPolicy) -> Optio
     })
 }
 
-/// Finds retries on status codes, for a policy that the authors of routes may not know of.
+/// Finds a TrafficPolicy that retries on status codes. The routes that inherit it repeat even a POST, which their authors may not
+/// know.
 fn repeated_posts(linted: &Linted, key: &ObjectKey, policy: &TrafficPolicy) -> Option<Finding> {
     let Some(DefaultRetry::On(retry)) = &policy.retry else { return None };
     let fact = format!(

@@ -79,7 +79,7 @@ impl<'a> Draft<'a> {
         Self { record: Record { proxy, ..Record::default() }, ..Self::default() }
     }
 
-    /// Stores a value. Returns `None` if it shows that the line has another format.
+    /// Stores the value of one field of a log line. Returns `None` if the value shows that the line has another log format.
     pub(super) fn set(&mut self, field: Field, value: Text<'a>) -> Option<()> {
         let (record, value) = (&mut self.record, present(value));
         match field {
@@ -92,12 +92,14 @@ impl<'a> Draft<'a> {
             Field::Endpoint => record.endpoint = value.as_ref().and_then(endpoint).into(),
             Field::Ingress => self.ingress = value.into(),
             Field::Location => record.location = value.into(),
-            // A rewrite changes `$args`, but not the target.
+            // Use `$args` only if no query is known yet: nginx changes `$args` in a rewrite, whereas the request line is as the
+            // client sent it.
             Field::Query if record.query == Logged::Unknown => record.query = value.into(),
             Field::Route => record.route = value.into(),
             Field::Service => self.service = value.into(),
             Field::Tls => record.https = Some(value.is_some()),
-            // Traefik names only the users that it has authenticated itself.
+            // Traefik logs only the users that it has authenticated itself, so an empty field does not show that the request had
+            // no user.
             Field::User if value.is_some() || record.proxy != Proxy::Traefik => record.user = value.into(),
             _ => return value.map_or(Some(()), |value| self.set_present(field, value)),
         }

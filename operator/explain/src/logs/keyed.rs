@@ -46,20 +46,21 @@ fn is_other(pairs: &[Pair<'_>]) -> bool {
     has(&["level", "network.transport"]) && !has(&["status", "DownstreamStatus"])
 }
 
-/// Postern and Traefik omit a field that has no value, but users can also drop fields. Only in a line that has the other default
-/// fields does a missing one count as absent.
+/// Marks the route, backend and endpoint as absent if a line lacks them. Postern and Traefik omit fields without a value, but
+/// users can also remove fields from the format. So this is done only for lines that have the other default fields.
 fn mark_omitted(record: &mut Record<'_>) {
     if record.version.is_none() || record.body_bytes.is_none() || record.duration.is_none() {
         return;
     }
-    // A request cannot succeed without a route, so the log format must have dropped the field.
+    // A successful request had a route. If the line names none, the user has removed that field from the log format.
     if record.route == Logged::Unknown
         && record.reason.is_none()
         && matches!(record.status, Some(100..300 | 304))
     {
         return;
     }
-    // A logged later step, such as a response, shows that the route, the backend and the endpoint had values.
+    // A request passes route, backend, endpoint and response in this order. If a later one is logged, the earlier ones had
+    // values, and are missing only from the log format.
     let has_response =
         record.backend_status.value().is_some() || record.first_byte.is_some() || record.is_cached;
     let steps = [&mut record.endpoint, &mut record.backend, &mut record.route];
@@ -68,7 +69,8 @@ fn mark_omitted(record: &mut Record<'_>) {
     }
 }
 
-/// Returns a header as the client sent it. Envoy's `x-forwarded-for` and `x-request-id` are its own.
+/// Returns the name and value of a request header, if the field has one as the client sent it. Envoy's `x-forwarded-for` and
+/// `x-request-id` are skipped, because Envoy writes them itself.
 fn header<'a>(
     proxy: Proxy,
     decoder: Decoder<'a>,

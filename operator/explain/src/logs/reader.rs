@@ -74,7 +74,8 @@ impl<'r> Reader<'r> {
                 ));
             }
         }
-        // A line that was cut off is unreadable: its start could pass for a whole line of a shorter format.
+        // The log ends in the middle of a line. Report that line as unreadable: its start could pass for a whole line of a
+        // shorter format.
         self.returned = self.joined.iter().position(|start| !start.is_empty())?;
         Some((self.number, Line::Unreadable(Unreadable::Format)))
     }
@@ -123,7 +124,8 @@ impl<'r> Reader<'r> {
 /// Parses a line. Unless it is a request, parses it again without what log collectors have put around it.
 fn parse<'a>(parser: &'a Parser, line: &'a [u8], unwrapped: &'a mut Vec<u8>) -> Line<'a> {
     let mut verdict = match parser.parse(line) {
-        // A collector can have added the `level` by which a message is recognized.
+        // JSON with a `level` looks like a message of the proxy, but may be a log collector's envelope around a request, so look
+        // inside.
         Line::Other if line.starts_with(b"{") => Line::Other,
         unknown @ Line::Unreadable(Unreadable::Format) => unknown,
         known => return known,
@@ -159,7 +161,8 @@ impl<'a> Piece<'a> {
         let (text, stream) = (unescape(text), rest.strip_prefix(br#"","stream":""#)?);
         Some(Self {
             is_stderr: stream.starts_with(b"stderr"),
-            // Docker ends with the time. Fluent Bit adds further fields, and can have removed the line break.
+            // Without a line break, the text continues in the next entry, but only in Docker's own format, whose last field is
+            // the time. Fluent Bit adds further fields, and may have removed the line break from a complete line.
             is_last: text.ends_with(b"\n") || !rest.ends_with(br#"Z"}"#),
             text: text.into(),
         })
@@ -171,7 +174,7 @@ impl<'a> Piece<'a> {
         let is_stderr = rest.starts_with(b"stderr ");
         let (text, is_last) = match rest.strip_prefix(if is_stderr { b"stderr " } else { b"stdout " }) {
             Some([tag @ (b'F' | b'P'), text @ ..]) => (text.strip_prefix(b" ").unwrap_or(text), *tag == b'F'),
-            // A format can start with a time too, but only kubectl writes nanoseconds.
+            // A proxy's own log line can start with a time too, but only the prefix that kubectl adds has nanoseconds.
             _ if time.len() >= "2026-01-01T00:00:00.000000000Z".len() => (rest, true),
             _ => return None,
         };

@@ -136,7 +136,8 @@ impl Template {
             values.push(value);
             rest = without_prefix(after, slot.after.as_bytes())?;
         }
-        // Where a line break is missing, the last value would swallow the next request.
+        // Reject two log lines that lack the line break between them: a last variable that is ignored would swallow the second
+        // request.
         let is_skipped = self.slots.last().is_some_and(|slot| slot.field.is_none() && slot.after.is_empty());
         let has_request =
             |value: &&[u8]| [&b"] \""[..], b" HTTP/"].iter().all(|mark| find(value, mark, false).is_some());

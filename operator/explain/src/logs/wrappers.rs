@@ -29,8 +29,8 @@ fn after_labels(line: &[u8]) -> Option<&[u8]> {
     }
 }
 
-/// Returns the JSON after a prefix, or in Fluent Bit's `TAG: [TIME, JSON]`. A prefix has no quote, after which a client could
-/// have written the JSON.
+/// Returns the JSON object that follows a text prefix, or that is in Fluent Bit's `TAG: [TIME, JSON]`. The prefix must have no
+/// quote: JSON after a quote could be part of a logged value, which a client can forge.
 fn after_prefix(line: &[u8]) -> Option<&[u8]> {
     let start = line[..memchr::memchr(b'"', line)?].trim_ascii_end().strip_suffix(b"{")?.len();
     let json = &line[start..];

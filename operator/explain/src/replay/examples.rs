@@ -1,4 +1,5 @@
-//! Shows a logged request, without its query, client and header values unless the user or the manifests name them.
+//! Turns a logged request into an example for reports. Its query, client address and header values are left out, unless the user
+//! asks for them or the matching rule names the exact value.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -47,7 +47,7 @@ pub(super) struct Run<'g> {
     others: Vec<Outcome>,
     /// The results at further Gateways that also have a rule for the request.
     pub(super) elsewhere: Vec<Run<'g>>,
-    /// Whether a Gateway with a listener for the request, but without a rule, has another outcome.
+    /// Whether another Gateway also has a listener for the request but no rule for it, and so has a different outcome.
     pub(super) is_contested: bool,
 }
 
@@ -281,7 +281,8 @@ impl<'g> Run<'g> {
         self.outcomes().zip(weights.map(|weight| weight * 1_000_000 / total)).collect()
     }
 
-    /// Returns whether an object is invalid or missing, so that the run says nothing about what another proxy did.
+    /// Returns whether Postern would respond with a 5xx error of its own, because an object is invalid or missing. Such a result
+    /// does not show how the proxy that wrote the log handled the request.
     pub(super) fn is_broken(&self) -> bool {
         self.outcomes()
             .any(|outcome| matches!(outcome, Outcome::Reply { status: 500.., reason: Some(_), .. }))

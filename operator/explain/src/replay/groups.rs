@@ -23,7 +23,7 @@ const MAX_GROUPS: usize = 5000;
 const MAX_DETAILED: usize = 1000;
 /// The number of groups that get a full explanation, which reads all rules of a listener.
 const EXPLAINED: usize = 50;
-/// The name of the missing information if the old manifests cannot be used for a request.
+/// What a report names as missing, in place of a log field, if the old manifests do not show how a request was handled.
 pub(super) const OLD_RULE: &str = "old rule";
 
 #[derive(Default)]
@@ -254,7 +254,7 @@ fn explanation(input: &Input, group: &Group) -> Option<String> {
     match (explained.refused, explained.answer) {
         (Some(because), _) => Some(because),
         (None, Some(answer)) => {
-            // A 401 is left out, because its explanation names options of `postern route`.
+            // Give no explanation for a 401: its text advises options of `postern route`, which `postern replay` does not have.
             let status = answer.status.filter(|status| *status != 401)?;
             let reason = answer.reason.map_or(String::new(), |reason| format!(" ({reason})"));
             (group.replayed == Some(format!("would get {status}")))

@@ -16,7 +16,7 @@ pub(super) struct Earlier<'a> {
     pub(super) host: &'a str,
 }
 
-/// Returns whether the old manifests can have produced the logged outcome in this run.
+/// Returns whether `old`, the result of a request under the old manifests, is compatible with the outcome in the log.
 pub(super) fn explains(past: &Past<'_>, old: &Run<'_>) -> bool {
     old.decision.may_differ.is_some()
         || old.is_broken()
@@ -56,7 +56,7 @@ pub(super) fn judge(past: &Past<'_>, sent: &str, new: &Run<'_>, earlier: Option<
         }
         _ => likeness,
     };
-    // A logged backend shows that the request has passed the old checks.
+    // A forwarded request has passed the old rule's checks, so it also passes the new rule's if those are the same.
     let has_passed = || {
         let both = old.zip(earlier).filter(|_| past.was_forwarded == Some(true));
         both.is_some_and(|(old, earlier)| earlier.pairs.refuse_alike(old, new))
@@ -78,13 +78,13 @@ pub(super) fn judge(past: &Past<'_>, sent: &str, new: &Run<'_>, earlier: Option<
 }
 
 impl Earlier<'_> {
-    /// Compares the old and the new rule for a request that has the logged outcome.
+    /// Compares the old and the new rule of a request whose new outcome equals the logged one.
     fn compare_rules(&self, new: &Run<'_>) -> Likeness {
         let doubt = self.run.decision.may_differ.clone();
         if self.is_explained && doubt.is_none() && !self.run.is_broken() {
             self.pairs.compare(self.run, new, self.host).map_or(Likeness::Same, Likeness::Changed)
         } else if matches!(new.decision.outcome, Outcome::Reply { status: 300.., .. }) {
-            // The log has all that matters of a refusal or a redirect.
+            // The old rule is unknown, but for a refusal or a redirect it is enough that the response equals the logged one.
             Likeness::Same
         } else {
             doubt.map_or(Likeness::Unexamined, Likeness::Lacks)
@@ -97,7 +97,8 @@ fn is_same_split(old: &Run<'_>, new: &Run<'_>) -> bool {
     old.iter().all(|share| new.contains(share)) && new.iter().all(|share| old.contains(share))
 }
 
-/// Compares a new outcome with the log. Unless the log contradicts the outcome, also compares it with the old outcomes.
+/// Compares the `new` outcome of a request with the log. If the log agrees, or lacks the backend or the redirect target, the
+/// outcomes under the `old` manifests are compared too, to find differences that the log cannot show.
 fn refine(past: &Past<'_>, new: &Outcome, sent: &str, old: Option<&Run<'_>>) -> Likeness {
     let likeness = past.compare(new);
     let is_same = likeness == Likeness::Same;
@@ -111,7 +112,7 @@ fn refine(past: &Past<'_>, new: &Outcome, sent: &str, old: Option<&Run<'_>>) -> 
     } else if each().any(|found| found == Likeness::OtherTarget) {
         Likeness::OtherTarget
     } else if past.is_alias && !is_same {
-        // Backends with different names can lead to one host.
+        // The logged backend is an ExternalName Service, so a backend with another name may still lead to the same host.
         likeness
     } else {
         Likeness::Different

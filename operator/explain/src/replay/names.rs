@@ -16,7 +16,8 @@ const MAX_HOSTS: usize = 32;
 /// The host that stands for all hosts that no manifest names.
 const OTHER_HOST: &str = "unlisted.invalid";
 
-/// The backends and hosts for each backend name in a log. Lookups miss the CPU's caches, so most entries hold no pointer.
+/// The backends and hosts for each backend name in a log. Most entries are stored inline, because following a pointer would cost
+/// another CPU cache miss for each log line.
 pub(super) struct Names {
     meanings: HashMap<SmolStr, Meaning, RandomState>,
     aliases: HashSet<String>,
@@ -41,7 +42,7 @@ enum Few {
 struct Indices {
     /// Postern's names of backends, by each name that a proxy logs for them and by the addresses of their endpoints.
     backends: HashMap<String, BTreeSet<String>>,
-    /// The ExternalName Services, as `NAMESPACE-NAME`.
+    /// The ExternalName Services, as `NAMESPACE-NAME`, which is how their backend names begin in other proxies' logs.
     aliases: HashSet<String>,
     /// The hosts that lead to a backend, by each name that a proxy logs for it.
     hosts: HashMap<String, Vec<String>>,
@@ -129,7 +130,8 @@ impl Indices {
 }
 
 impl Names {
-    /// Takes endpoints and the hosts of backends from `source`, which is the old version if there is one.
+    /// Indexes the backends of both versions of the manifests. Their endpoints and hosts are taken from `source`: the old
+    /// manifests if they are given, and else the new ones.
     pub(super) fn new(source: &Input, new: &Input) -> Self {
         let Indices { backends, aliases, hosts, all_hosts } = Indices::new(source, new);
         let mut meanings = HashMap::<SmolStr, Meaning, RandomState>::default();

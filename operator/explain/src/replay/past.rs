@@ -79,7 +79,7 @@ impl<'a> Past<'a> {
         let name = record.canary.value().or(record.backend.value()).map(|name| &**name);
         let was_forwarded = match (&record.endpoint, &record.backend_status) {
             _ if record.is_cached => Some(true),
-            // ingress-nginx gets its own 404 from a local port.
+            // ingress-nginx logs its own 404 page as a local `upstream-default-backend`, which does not count as forwarding.
             (Logged::Value(address), _) => {
                 Some(name != Some("upstream-default-backend") || !address.starts_with("127.0.0.1:"))
             }
@@ -120,7 +120,7 @@ impl<'a> Past<'a> {
             (Outcome::Reply { status, location, .. }, _) if record.status == Some(*status) => {
                 match record.location.value().zip(location.as_ref()) {
                     Some((old, new)) if !self.is_same_location(old, new) => Likeness::OtherTarget,
-                    // A backend can have sent the same status.
+                    // The log does not say whether the request was forwarded, so the logged status may have come from a backend.
                     _ if self.was_forwarded.is_none() => Likeness::Lacks(BACKEND),
                     None if location.is_some() => Likeness::Lacks(LOCATION),
                     _ => Likeness::Same,
@@ -163,8 +163,8 @@ impl<'a> Past<'a> {
         }
     }
 
-    /// Compares the targets of two redirects. A path stands for a URL with the request's host. Queries are compared only if the
-    /// log has the query of the request.
+    /// Returns whether two redirect targets are equal. A bare path equals a URL with that path on the request's host. Queries are
+    /// compared only if the log has the query of the request.
     fn is_same_location(&self, old: &str, new: &str) -> bool {
         let is_relative = old.starts_with('/') || new.starts_with('/');
         let [old, new] = [old, new].map(|location| {

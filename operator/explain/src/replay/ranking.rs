@@ -20,7 +20,8 @@ pub struct Ranking<'i> {
     versions: Versions<'i>,
     /// The changes of each Gateway.
     changes: HashMap<String, Changes>,
-    /// The count of each change, in the order of [`counts`], Gateway by Gateway.
+    /// The number of logged requests that each change affects, Gateway by Gateway, in the order in which [`counts`] returns the
+    /// changes.
     counts: Vec<u64>,
     /// The number of requests that were added.
     pub requests: u64,
@@ -35,7 +36,7 @@ struct Changes {
     of_routing: HashMap<[Taker; 2], Vec<(Option<Hostname>, usize)>>,
     /// The changes of policies, by the new rule.
     of_policies: HashMap<Taker, Vec<usize>>,
-    /// The listeners of each change of policies. A change without listeners applies to all listeners.
+    /// The listeners that each policy change affects, by the position of the change. An empty set stands for all listeners.
     listeners: HashMap<usize, BTreeSet<String>>,
 }
 
@@ -94,7 +95,7 @@ impl<'i> Ranking<'i> {
     /// counts.
     pub fn finish(&self, views: &mut [GatewayView]) {
         for ((requests, example), count) in views.iter_mut().flat_map(counts).zip(&self.counts) {
-            // Logs are read for HTTP requests only.
+            // Logs have only HTTP requests, so a change of TCP, TLS or UDP connections gets no count instead of a misleading 0.
             *requests =
                 (*count > 0 || !matches!(example, Some(Example::Connection { .. }))).then_some(*count);
         }
@@ -110,7 +111,7 @@ impl<'i> Ranking<'i> {
     }
 }
 
-/// Returns the count of each change, with its example.
+/// Returns, for each change of a Gateway, the field for its number of logged requests, and its example.
 fn counts(view: &mut GatewayView) -> impl Iterator<Item = (&mut Option<u64>, Option<&Example>)> {
     let reaches = view.access.iter_mut().map(|change| &mut change.reach);
     let reaches = reaches.chain(view.settings.iter_mut().map(|change| &mut change.reach));

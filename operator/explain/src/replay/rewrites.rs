@@ -10,7 +10,7 @@ use super::rewriting::{RewritingHosts, rewrites_path};
 use crate::input::Input;
 use crate::logs::{Logged, Proxy, Record};
 
-/// The rewrites in the old manifests, or else in the new manifests.
+/// The host and path rewrites of the routes in the old manifests, or in the new manifests if the old ones are not given.
 #[derive(Default)]
 pub(super) struct Rewrites<'i> {
     /// All routes, by `httproute/NAMESPACE/NAME`.
@@ -18,17 +18,18 @@ pub(super) struct Rewrites<'i> {
     /// The hosts that the routes write into requests.
     hosts: HashSet<String>,
     of_paths: RewritingHosts<'i>,
-    /// Whether the old manifests have a rule that Postern cannot serve, whose rewrites are unknown.
+    /// Whether the old manifests have a rule that Postern cannot serve. Such a rule may rewrite requests in unknown ways.
     has_unread: bool,
-    /// Whether these are the old manifests. Only those can undo a rewrite: the new ones would only confirm themselves.
+    /// Whether the rewrites come from the old manifests. Only those can be reversed to find the client's request: reversing a
+    /// rewrite of the new manifests and then replaying it would always reproduce the log.
     are_old: bool,
 }
 
 /// The requests that can have led to a line of Envoy's log, as they were before any rewrite.
 pub(super) struct Originals<'a> {
-    /// The requests, with the likeliest first. Empty if they cannot be listed.
+    /// The requests that the client may have sent, the likeliest first. Empty if the rewrite cannot be reversed.
     pub(super) records: Vec<Record<'a>>,
-    /// Whether the old manifests rule out any other request.
+    /// Whether the old manifests show that the client cannot have sent any request other than those in `records`.
     pub(super) are_all: bool,
     /// The rule that the line names.
     pub(super) rule: Option<(&'a RouteName, usize)>,
@@ -58,7 +59,8 @@ impl<'i> Rewrites<'i> {
 
     /// Returns the requests before their rewrites, or `None` if the line has the request as it was sent.
     pub(super) fn undo<'a>(&'a self, record: &Record<'a>) -> Option<Originals<'a>> {
-        // A request that has found no endpoint can be rewritten already.
+        // A response without an endpoint is Envoy's own, and its request was not rewritten. The exception is a 502 to 504: Envoy
+        // may have rewritten the request before it found no endpoint.
         let is_own_reply = record.endpoint == Logged::Absent && !matches!(record.status, Some(502..=504));
         if record.proxy != Proxy::Envoy || is_own_reply {
             return None;
@@ -69,7 +71,8 @@ impl<'i> Rewrites<'i> {
         let index = named.as_ref().map(|named| named.rule);
         let rule = rules.unwrap_or_default().iter().find(|rule| Some(rule.index) == index);
         let named_host = named.and_then(|named| named.host);
-        // In the new manifests, the rule can have another index.
+        // The logged rule index holds only for the old manifests. With the new ones, any rule of the route may be the logged
+        // rule.
         let rules = if self.are_old { rule.map(std::slice::from_ref) } else { rules };
         let paths = match rules {
             Some(rules) if named_host.is_none() && hosts(rules).next().is_some() => Vec::new(),
@@ -123,8 +126,8 @@ fn hosts(rules: &[RouteRule]) -> impl Iterator<Item = &Hostname> {
     })
 }
 
-/// Returns the paths that a client can have sent if a rule logs `logged`: the same path with `enableEnvoyHeaders`, or the path
-/// that the rule rewrites to `logged`.
+/// Returns the paths that a client can have sent if Envoy has logged the path `logged` for this rule: the path that the rule
+/// rewrites to `logged`, or `logged` itself, since Envoy logs the original path with `enableEnvoyHeaders`.
 fn sent_paths(rule: &RouteRule, logged: &str) -> Vec<String> {
     let rewrites = Vec::from_iter(rule.all_filters().filter(|filter| rewrites_path(filter)));
     let modifier = match rewrites[..] {
@@ -141,7 +144,7 @@ fn sent_paths(rule: &RouteRule, logged: &str) -> Vec<String> {
                 "" => prefix.to_string(),
                 _ => [bare, rest].concat(),
             });
-            // `/api` becomes the replacement itself, however the prefix ends.
+            // A request for `/api` is rewritten to exactly the replacement, whether the rule's prefix is `/api` or `/api/`.
             let can_be_bare =
                 rest.is_some_and(|rest| rest.is_empty() || logged == "/" || logged == written.as_str());
             let bare = (can_be_bare && !bare.is_empty()).then(|| bare.to_owned());

@@ -24,7 +24,7 @@ impl<'i> RewritingHosts<'i> {
     pub(super) fn or_with(input: &'i Input, is_included: fn(&RouteRule) -> bool) -> Self {
         let mut hosts = Self::default();
         for config in input.translation.plans.values().map(|plan| &plan.config) {
-            // The filters of a listener can change a request before its rule is selected.
+            // The filters of a listener can change any request before routing, so then all hosts count as rewritten.
             hosts.has_all |= config.listeners.values().any(|listener| !listener.filters.is_empty());
             let routes = config.routes.values();
             let rewriting = routes.filter(|route| {

@@ -66,7 +66,7 @@ struct Expectation {
 pub struct Tests {
     /// The tests, in the order of the rules.
     pub tests: Vec<Test>,
-    /// The rules without a test: their example reaches them only with personal data that may not be shown.
+    /// The rules that get no test, because the logged request reaches them only with personal data that may not be shown.
     pub untested: Vec<String>,
 }
 

@@ -40,7 +40,8 @@ pub(super) struct Versions<'i> {
     pairs: Pairs,
     written: WrittenHeaders,
     given: Given,
-    /// Whether the old manifests are run for each possible host and scheme, also where that cannot change the result.
+    /// Whether each request is always run under the old manifests too. Otherwise that is skipped where it cannot change the
+    /// verdict.
     pub(super) needs_old_runs: bool,
 }
 
@@ -139,8 +140,9 @@ impl<'i> Versions<'i> {
             (way.new.decision.rule.is_none(), way.new.decision.outcome == Outcome::Closed)
         });
         let mut likeness = agreement(&ways);
-        // The hosts of a backend in the new manifests can only show that the request no longer reaches that backend, whichever
-        // host it had.
+        // If the log lacks the host and there are no old manifests, only the hosts that lead to the logged backend in the new
+        // manifests were tried. That can prove that the request no longer reaches the backend, but any other result depends on
+        // the unknown host.
         let is_lost = likeness.differs() && past.was_forwarded == Some(true);
         if !are_all && self.old.is_none() && !is_lost {
             likeness = Likeness::Lacks(HOST);
@@ -149,7 +151,8 @@ impl<'i> Versions<'i> {
         found(&Finding { past, likeness, ways: &ways, logged_rule: None });
     }
 
-    /// Returns the hosts and schemes that give the logged outcome under the old manifests, or else all that a client could use.
+    /// Returns the combinations of host and scheme that a logged request may have had: those that give the logged outcome under
+    /// the old manifests, or else all with which a client could connect.
     fn ways<'a>(&'a self, past: &Past<'_>, evidence: &Evidence<'_>, hosts: &'a [SmolStr]) -> Vec<Way<'a>> {
         let record = past.record;
         let of_port = || {
@@ -192,7 +195,8 @@ impl<'i> Versions<'i> {
         ways
     }
 
-    /// Returns the only host, port and scheme with which a client could connect to the old listeners, if there is exactly one.
+    /// Returns the one combination of host, port and scheme among `attempts` with which a client could connect to the old
+    /// listeners; `None` unless there is exactly one.
     fn only_open<'a>(&self, attempts: impl Iterator<Item = Attempt<'a>>) -> Option<Attempt<'a>> {
         let (old, mut only) = (self.old.as_ref()?, None);
         for attempt in attempts {
@@ -208,8 +212,8 @@ impl<'i> Versions<'i> {
         way.is_explained = way.old.as_ref().is_some_and(|old| explains(past, old));
     }
 
-    /// Returns whether the outcome is unchanged without running the old manifests: the request reaches the logged backend with
-    /// its own path, and its old rule is like the new rule.
+    /// Returns whether the outcome is certainly unchanged, so that the request need not be run under the old manifests: it
+    /// reaches the logged backend without a rewrite, and its old rule is equivalent to the new rule.
     fn is_confirmed(&self, way: &Way<'_>, evidence: &Evidence<'_>) -> bool {
         let Way { attempt, new, .. } = way;
         let select = || gateways::select(self.old.as_ref()?, evidence, attempt);
@@ -227,7 +231,8 @@ impl<'i> Versions<'i> {
         self.given.port.or(served).or_else(|| listener_port(record)).unwrap_or(scheme.port())
     }
 
-    /// Runs each possible host and scheme under the new manifests. Rate limits count a line once, on the first that has a limit.
+    /// Runs a request under the new manifests with each host and scheme that it may have had, and compares the outcomes with the
+    /// log. Rate limits count the request only once, in the first of these runs that meets a limit.
     fn judge<'a>(&'a self, ways: &mut [Way<'a>], past: &Past<'_>, evidence: &Evidence<'_>, moment: Moment) {
         let mut counted: Option<(Attempt<'a>, Option<u32>, Likeness)> = None;
         for way in ways {

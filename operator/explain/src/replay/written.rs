@@ -41,7 +41,8 @@ impl WrittenHeaders {
         self.entries.extend(names.into_iter().flatten().map(|name| name.to_ascii_lowercase()));
     }
 
-    /// Returns a line of Postern's log without the written headers, or `None` if the line has no such header.
+    /// Returns a line of Postern's log without the headers that filters or policies may have written, which leaves those of the
+    /// client. `None` if there is nothing to remove.
     pub(super) fn remove_from<'a>(&self, record: &Record<'a>) -> Option<Record<'a>> {
         let is_written = |name: &str| self.has_all || self.entries.iter().any(|entry| covers(entry, name));
         (record.proxy == Proxy::Postern && record.headers.iter().any(|(name, _)| is_written(name))).then(

@@ -1,4 +1,4 @@
-//! Describes a response that the pipeline has made, with the names of the objects that are behind it.
+//! Explains a response that the data plane generates itself, such as a 404 or a refusal, and names the objects that cause it.
 
 use http::header::CONTENT_LENGTH;
 use postern_config::routing::PortTable;
@@ -39,7 +39,7 @@ impl Reached<'_, '_> {
         Answer { status: Some(reply.status), ..answer }
     }
 
-    /// Returns more about a fault than its client is told, if there is more.
+    /// Returns a more detailed cause of an error response than the message that the client gets, if one is known.
     fn cause(&self, reply: &Reply, explained: &Explained) -> Option<Answer> {
         let ExplainRequest { host, server_name, port, headers, .. } = self.request;
         let listener = self.port.listener(host).map(|listener| &**listener.name());

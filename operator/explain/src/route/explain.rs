@@ -54,7 +54,8 @@ pub(super) fn explain(
     }
     let is_refused = explained.access.as_ref().is_some_and(|access| access.answer().is_some())
         || matches!(reason, Some("invalid_policy" | "body_too_large"));
-    // The rule only decides which policies apply to a request that goes to an authorization service.
+    // A request below `ownPathPrefix` goes to the authorization service instead of the rule's backends, so its rule is used only
+    // to find the policies.
     let taken = taken.filter(|_| run.service.is_none());
     if let Some(service) = run.service.as_ref().filter(|_| !is_refused) {
         let share = describe::sole_share(config, service, &input.unknown_endpoints);
@@ -121,7 +122,7 @@ fn forwarded(Rewritten { host, path }: &Rewritten, request: &ExplainRequest) -> 
     Forwarded::new(host.clone(), path.clone().filter(|path| *path != request.target()))
 }
 
-/// Describes the limits that have counted a request, in order.
+/// Returns the limits of RateLimitPolicies that have counted the request in this run of the pipeline, in order.
 fn counting(config: &Config, listener: &str, run: &Explanation) -> Vec<CoveringLimit> {
     let mut limits = covering(config, listener, run.rule.as_ref().map(|(route, index)| (route, *index)));
     let mut counted = run.limits.iter().peekable();

@@ -59,8 +59,9 @@ pub fn ask_connection(input: &Input, gateway: Option<&ObjectKey>, connection: &E
     Ok(explained.with(unattached::find(input, &connection.server_name)))
 }
 
-/// Calls `explain` for the Gateway that was named, else the only one with the port and the host, else the only one with the port.
-/// With a selected namespace, the Gateway with its routes for the host is preferred, and then its own Gateway.
+/// Chooses the Gateway that gets a request or connection, and calls `explain` for it. Unless one is `named`, the Gateways with
+/// the port are narrowed down to those with a listener for the host. If a namespace is selected, they are narrowed down further:
+/// to those where that namespace has a route for the host, and then to those in that namespace.
 fn enter(
     input: &Input,
     named: Option<&ObjectKey>,

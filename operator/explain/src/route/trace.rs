@@ -12,9 +12,10 @@ pub struct Trace {
     pub client: Option<ClientSide>,
     /// The steps that the request has reached, in order.
     pub steps: Vec<StepTrace>,
-    /// What was assumed in place of I/O.
+    /// What was assumed because no request is really sent, such as `the credentials are valid`.
     pub assumptions: Vec<&'static str>,
-    /// Whether some of the given headers stand for the response of the listener's service.
+    /// Whether some headers of the request are assumed to have been set by the listener's authorization service, and not by the
+    /// client.
     #[serde(skip)]
     pub has_service_headers: bool,
     /// The `reason` in the access log.

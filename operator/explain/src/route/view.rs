@@ -231,7 +231,8 @@ impl CandidateView {
 }
 
 impl Explained {
-    /// Adds the unattached routes. If no rule matches and one of them has an unreadable Gateway, the other results are dropped.
+    /// Adds the routes for the host that are not attached. If no rule matches and one of these routes has a Gateway that cannot
+    /// be read, the explanation says only that, since the route may well serve the request there.
     pub(super) fn with(self, unattached: Vec<Unattached>) -> Self {
         let explained = Self { unattached, ..self };
         if !explained.is_unknown() {

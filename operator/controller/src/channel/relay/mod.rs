@@ -1,8 +1,8 @@
 //! Passes the counts of rate limits between the data planes of each Gateway, without reading or keeping them.
 //!
-//! Only the last leader relays, so that all data planes connect to one replica. Each is told how many are connected and how many
-//! the Gateway has, and together they take that share of a limit. No message is dropped: a data plane that cannot receive one
-//! loses its stream, and counts alone.
+//! Only the operator replica that was the leader most recently relays, so that all data planes connect to one replica. Each data
+//! plane learns how many of its Gateway's data planes are connected, and how many exist: if 2 of 3 are connected, those two share
+//! two thirds of a limit. No message is dropped: a data plane that cannot receive one loses its stream, and counts alone.
 
 use std::collections::{BTreeMap, HashMap};
 use std::pin::Pin;
@@ -61,7 +61,7 @@ struct Member {
 }
 
 impl Relay {
-    /// Creates a relay that works while this replica `leads`, or knows of no later leader.
+    /// Creates a relay that works while `leads` is true: this replica is the leader, or was and has seen no other leader since.
     pub fn new(
         leads: watch::Receiver<bool>,
         current: watch::Receiver<Option<Arc<DesiredState>>>,
@@ -84,7 +84,8 @@ impl Relay {
             Ok(member) => member,
             Err(status) => return stream::iter([alone, Err(status)]).boxed(),
         };
-        // A separate task detects a silent data plane even if that has stopped reading too. The task ends with `told`.
+        // Read the data plane's messages (`told`) in a separate task, which ends with that stream. The task notices a silent data
+        // plane even if the data plane has also stopped reading our messages.
         let listening = tokio::spawn(member.listen(told));
         let messages = stream::poll_fn(move |cx| queued.poll_recv(cx)).map(|(relayed, _)| Ok(relayed));
         let error = stream::once(listening).filter_map(async |ended| ended.ok()?.err().map(Err));
@@ -140,7 +141,8 @@ impl Relay {
 }
 
 impl Namespace {
-    /// Returns whether the namespace has used part of its limits, which forgetting it would reset.
+    /// Returns whether the namespace has used part of its byte rate or queue space. Its entry has to be kept then, because a new
+    /// entry would start with the full allowance.
     fn owes(&mut self) -> bool {
         self.bytes.refill(Instant::now().into_std());
         !self.bytes.is_full() || self.waiting.available_permits() < MAX_WAITING_SIZE

@@ -69,7 +69,8 @@ fn object<'a>(raw: &'a str, target: &Target) -> Option<Cow<'a, str>> {
     Some(object.to_string().into())
 }
 
-/// Decodes as much of a value as possible. Sets `is_lost` if a part that may matter is replaced.
+/// Decodes a JSON value, and replaces the parts that cannot be decoded. Sets `is_lost` if it replaces anything but a timestamp or
+/// `fieldsV1`.
 fn value(json: &str, place: Place<'_>, is_lost: &mut bool) -> Value {
     if place.accepts(json)
         && let Ok(value) = serde_json::from_str(json)
@@ -99,6 +100,7 @@ fn value(json: &str, place: Place<'_>, is_lost: &mut bool) -> Value {
         }
     }
     *is_lost = true;
-    // Every type rejects this marker as a wrong shape or an unknown field. Null would read as an absent restriction.
+    // Replace the value with a mapping that every Rust type rejects, as a wrong shape or an unknown field, so that the object
+    // fails closed. `null` could be read as "no restriction".
     json!({ MARKER: true })
 }

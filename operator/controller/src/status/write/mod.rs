@@ -113,7 +113,8 @@ impl StatusWriter {
                     continue;
                 }
             }
-            // A pause would stall the writes that are under way.
+            // Let the push of changed routes to data planes go first, but only if no write is under way: sleeping here would
+            // stall it.
             let is_pushing = writes.is_empty() && self.has_other_routes(desired.borrow().as_deref());
             if is_pushing {
                 sleep(HEAD_START).await;

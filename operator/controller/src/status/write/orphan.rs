@@ -6,10 +6,11 @@ use postern_translate::kinds::{Kind, ObjectSet};
 
 use crate::object::MANAGER;
 
-/// Returns the reset status of a ListenerSet whose conditions are ours, and whose parent Gateway is gone or no longer named;
+/// Returns a `Pending` status for a ListenerSet whose conditions we wrote, and whose `parentRef` names no existing Gateway;
 /// `None` if there is nothing to reset.
 ///
-/// No other controller would reset the conditions. A Gateway that another has taken over is left to it, with its ListenerSets.
+/// No other controller would reset these conditions. If the Gateway exists and has moved to another controller, that controller
+/// is responsible for its ListenerSets.
 pub fn orphaned(set: &ListenerSet, objects: &ObjectSet) -> Option<ListenerSetStatus> {
     let parent = &set.spec.parent_ref;
     let gateway = parent.gateway(set.metadata.namespace.as_deref().unwrap_or_default());

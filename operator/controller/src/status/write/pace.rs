@@ -13,7 +13,7 @@ use crate::time_share::TimeShare;
 
 /// Statuses up to this many bytes never wait. The status of a route has about 1,000 bytes, as does that of each listener.
 pub(super) const SMALL: usize = 16 * 1024;
-/// Larger statuses of a namespace may take this long to write without a pause, and a tenth of the time in the long run.
+/// Writes of a namespace's large statuses may take `BURST` in total without a pause, and 1/`SHARE` of the time in the long run.
 const BURST: Duration = Duration::from_secs(2);
 const SHARE: u32 = 10;
 /// The most time that one write is charged. A longer write indicates an outage.
@@ -35,7 +35,7 @@ struct Namespace {
 }
 
 impl Pace {
-    /// Returns whether an object waits for [`Self::next_turns`] to name it.
+    /// Returns whether an object's large status is queued behind others of its namespace, until [`Self::next_turns`] returns it.
     pub(super) fn is_waiting(&self, name: &ObjectRef) -> bool {
         self.namespaces.get(&name.1.namespace).is_some_and(|namespace| namespace.waiting.contains_key(name))
     }
@@ -72,15 +72,15 @@ impl Pace {
         names
     }
 
-    /// Records how long the write of a large status has taken, and lets the next one of its namespace follow.
+    /// Records how long the write of a large status has taken, and lets the namespace's next large status be written.
     pub(super) fn spend(&mut self, name: &ObjectRef, took: Duration) {
         let namespace = self.namespace(name);
         namespace.share.spend(took.min(MAX_WRITE), Instant::now());
         namespace.turn.take_if(|turn| turn == name);
     }
 
-    /// Releases each namespace whose admitted object has no write queued or under way. Returns when the next large status may be
-    /// written, if one waits only for its namespace's pause to end.
+    /// Ends the turn of each object that was allowed to write its large status and has no write queued or under way any more.
+    /// Returns the earliest time at which a namespace that only waits for its pause to end may write its next large status.
     pub(super) fn end_turns(&mut self, is_queued: impl Fn(&ObjectRef) -> bool) -> Option<Instant> {
         let now = Instant::now();
         self.namespaces.retain(|_, namespace| {

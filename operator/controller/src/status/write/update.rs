@@ -39,7 +39,8 @@ pub struct StatusUpdate {
     pub base_version: Option<String>,
     /// The generation that the status is about.
     pub generation: Option<i64>,
-    /// Whether the update sets or removes `postern.dev/Waiting`. If so, a newer generation (maybe held back) does not cancel it.
+    /// Whether the update sets or removes the condition `postern.dev/Waiting`. Such an update is written even if the object has a
+    /// newer generation by now, because that generation may be the very edit that is held back.
     pub reports_waiting: bool,
     /// The difference to write.
     pub change: StatusChange,
@@ -61,7 +62,7 @@ pub struct StatusChange {
     pub notices: Vec<Notice>,
     /// Whether only the counts of attached objects change.
     pub is_deferrable: bool,
-    /// Whether the change only reports that data planes lag behind an edit, which they will most likely apply in a moment.
+    /// Whether the new status only says that data planes have not applied an edit yet. They usually do so within milliseconds.
     pub is_premature: bool,
 }
 

@@ -50,7 +50,8 @@ struct Changes {
     waiting: Vec<Change>,
     /// The traces of the translated changes, the latest last.
     traces: Vec<Trace>,
-    /// The revisions of the cluster's state that are being published to data planes, as (exclusive start, inclusive end).
+    /// The range of cluster state revisions whose changes are in the configurations that are being sent to data planes now, as
+    /// (exclusive start, inclusive end).
     publishing: (u64, u64),
 }
 
@@ -117,8 +118,8 @@ impl Traces {
         traces.extend(translated.map(|change| Trace::begin(change, began)));
     }
 
-    /// Records that the configurations of a revision are published now: what is pushed until the next call follows from changes
-    /// since the last one.
+    /// Records that the configurations for `revision` of the cluster's state are being published. Until the next call, pushes are
+    /// added to the traces of the changes between the previously published revision and this one.
     pub(crate) fn publishing(&self, revision: u64) {
         let Some(tracer) = self.0.get() else { return };
         let mut changes = lock(&tracer.changes);

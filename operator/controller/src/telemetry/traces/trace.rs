@@ -47,7 +47,8 @@ struct Push {
     acknowledgements: Vec<(String, Option<Instant>)>,
 }
 
-/// A trace is over when nothing has happened for so long. The status of a Gateway waits a second for its data planes.
+/// A trace is over when it has had no new step for this long. That is longer than the second for which a Gateway's status write
+/// waits for data planes, so the write is still part of the trace.
 const QUIET_PERIOD: Duration = Duration::from_secs(2);
 /// The longest time that a trace takes. A data plane has as long to acknowledge an update.
 const MAX_AGE: Duration = Duration::from_secs(30);

@@ -17,7 +17,7 @@ use postern_translate::{Translation, Translator, unread};
 pub struct Guarded {
     /// The translation; `None` if it panics whichever objects are left out. The last translation then stays in force.
     pub translation: Option<Translation>,
-    /// The objects that were translated.
+    /// The objects as they were translated, with earlier versions or placeholders in place of the `suspects`.
     pub objects: ObjectSet,
     /// The objects that make translation panic: each was translated in an earlier version, or not at all.
     pub suspects: Suspects,
@@ -30,9 +30,10 @@ pub struct Suspects {
     pub names: Vec<ObjectRef>,
     /// The versions of the objects that caused the panic.
     states: ObjectSet,
-    /// Whether translation also panics on fail-closed placeholders that keep the matches or targets of these objects.
+    /// Whether these objects need the minimal fail-closed placeholders, without matches or targets, because translation also
+    /// panics on placeholders that keep them.
     needs_minimal: bool,
-    /// When translation was last tried with these objects.
+    /// When translation last panicked on these objects. They are tried again `RETRY_INTERVAL` later.
     tried: Option<Instant>,
 }
 
@@ -57,14 +58,16 @@ impl Suspects {
     }
 }
 
-/// Translates a snapshot. `former` is what the last translation was made from, and `suspects` are objects that made it panic.
+/// Translates a `snapshot` of the cluster's objects, without the changes that make translation panic. `former` has the objects of
+/// the last translation, and `suspects` those that caused a panic then.
 pub fn guarded(
     translator: &mut Translator,
     snapshot: Snapshot,
     former: &ObjectSet,
     suspects: &Suspects,
 ) -> Guarded {
-    // Skip the search if the objects that panic are known, so that one broken object does not slow down every translation.
+    // If the objects that caused the last panic are unchanged, hold them back again without searching for the cause, so that one
+    // broken object does not slow down every translation.
     if suspects.are_unchanged(&snapshot.objects)
         && let Some((translation, objects)) =
             isolated(translator, &snapshot, former, &suspects.names, suspects.needs_minimal)
@@ -105,7 +108,8 @@ fn isolated(
             ObjectSet::descendant(objects, *kind, key)
                 .map(|policy| (policy.target_refs, policy.target_selectors))
         };
-        // The earlier state of a policy would not protect its new targets.
+        // Use a fail-closed placeholder if the object has no earlier version, or is a policy whose targets have changed: the
+        // earlier version would not protect the new targets.
         if (earlier.get(*kind, key).is_none() || targets(earlier) != targets(&snapshot.objects))
             && let Some(stand_in) = unread::untranslatable(&snapshot.objects, *kind, key, is_minimal)
         {
@@ -133,8 +137,8 @@ fn try_incremental(translator: &mut Translator, snapshot: &Snapshot) -> Option<T
     catch_unwind(AssertUnwindSafe(translate)).ok()
 }
 
-/// Finds the objects that make translation panic: one kind after the other, as a route has no effect without its parents, and a
-/// ListenerSet none without its Gateway. Policies are looked at for the backends of routes.
+/// Finds the objects that make translation panic. Kinds are added in stages, because an object has no effect without those that
+/// it attaches to: classes and supporting objects, Gateways, ListenerSets, routes, and last policies.
 fn find_poisoned(snapshot: &Snapshot) -> Vec<ObjectRef> {
     let mut stages: [Vec<ObjectRef>; 5] = Default::default();
     for (kind, key) in snapshot.objects.names() {
@@ -204,7 +208,7 @@ fn report(translation: &mut Translation, snapshot: &Snapshot, kind: Kind, key: &
         statuses.routes.extend(status.map(|status| (name, status)));
         return;
     }
-    // Only the kinds below have an Accepted condition that depends on translation.
+    // Besides routes, only Gateways and ListenerSets report the panic in their `Accepted` condition.
     let (conditions, generation) = match kind {
         Kind::Gateway => {
             let Some(gateway) = objects.gateways.get(key) else { return };

@@ -1,7 +1,7 @@
-//! The byte budget of each namespace for the Secrets and ConfigMaps that are referred to.
+//! The memory budget of each namespace for the Secrets and ConfigMaps that other objects refer to.
 //!
-//! The oldest objects are admitted, up to the first that does not fit. That depends on the objects alone and not on the order of
-//! events, so all replicas agree. If all namespaces together ask for more than the total, the largest are cut to an equal share.
+//! Objects are kept from the oldest on, until one does not fit. That depends on the objects alone and not on the order of events,
+//! so all replicas agree. If all namespaces together need more than the total budget, the largest are cut to an equal share.
 
 use std::collections::BTreeMap;
 
@@ -40,12 +40,12 @@ impl Budgets {
         Self { limit, total, share: limit, demand: 0, of_namespaces: BTreeMap::new() }
     }
 
-    /// Returns why an object that is not admitted is left out.
+    /// Returns the reason to report for a Secret or ConfigMap whose contents are dropped because they exceed the memory budget.
     pub fn refusal(&self) -> Invalid {
         if self.total.is_some() { Invalid::OverShare } else { Invalid::OverBudget(self.limit) }
     }
 
-    /// Returns whether an object is within the budget; `None` if it is not counted.
+    /// Returns whether a Secret or ConfigMap fits into its namespace's memory budget; `None` if it is not charged to the budget.
     pub fn admits(&self, object: &Aged) -> Option<bool> {
         let budget = self.of_namespaces.get(&object.1.1.namespace)?;
         let is_within = budget.within.contains_key(object);

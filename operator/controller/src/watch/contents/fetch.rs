@@ -145,7 +145,8 @@ impl Request {
             let is_refusal =
                 matches!(&error, FetchError::Api(kube::Error::Api(status)) if status.code == 403);
             refusals = if is_refusal { refusals + 1 } else { 0 };
-            // A watch that lags by a moment is no failure yet.
+            // Tolerate more attempts if the fetch returns another version than the watch has shown: the watch may just lag for a
+            // moment.
             if failures >= if matches!(error, FetchError::OtherVersion) { 5 } else { 1 } {
                 let outcome = Outcome::Failing { is_forbidden: refusals >= MAX_REFUSALS };
                 let _ = outcomes.send((self.object.clone(), outcome)).await;

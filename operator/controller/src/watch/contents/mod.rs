@@ -36,7 +36,8 @@ pub struct Contents {
     referred: Referred,
     budgets: Budgets,
     fetches: Fetches,
-    /// Objects that nothing refers to any more, and that are kept while a published state may still refer to them.
+    /// The Secrets and ConfigMaps that no latest object refers to. They are kept while an older version of an object, which is
+    /// still in force, may refer to them.
     unused: BTreeSet<ObjectRef>,
     may_list: watch::Sender<bool>,
     telemetry: Telemetry,
@@ -72,10 +73,11 @@ impl Contents {
         }
     }
 
-    /// Paces a watch of Secrets or ConfigMaps, and returns any other as it is.
+    /// Slows down the `events` of a watch of Secrets or ConfigMaps. The events of other kinds are returned unchanged.
     ///
-    /// The watch begins once the references are known, so that its first list saves a fetch for each of them. It waits for the
-    /// store, so that objects which will be dropped do not pile up in `queue`.
+    /// The watch begins only once all objects that can refer to Secrets and ConfigMaps are listed, so that the referenced ones
+    /// can be kept from its first list and need no fetch. It also pauses while `queue` is long, so that large unreferenced
+    /// objects do not pile up there.
     pub fn pace(
         &self,
         target: WatchTarget,
@@ -111,7 +113,8 @@ impl Contents {
         mut unlisted: impl Iterator<Item = WatchTarget>,
     ) {
         let changed = self.referred.refresh(latest);
-        // Charge all budgets before settling any object, so that none is dropped because of one that is about to be released.
+        // Update all memory budgets before deciding which objects to keep. Otherwise an object could be dropped for lack of space
+        // that another is about to free.
         let moved: Vec<ObjectRef> = changed.iter().flat_map(|name| self.count(name)).collect();
         changed.iter().chain(&moved).for_each(|name| self.settle(name, None, latest));
         self.telemetry.pending_fetches.set(self.fetches.pending.len().try_into().unwrap_or(i64::MAX));
@@ -132,8 +135,9 @@ impl Contents {
         self.fetches.pending.keys().flat_map(|name| self.referred.referrers(name)).any(|it| it == referrer)
     }
 
-    /// Returns the kind of each Secret or ConfigMap that some changed objects wait for, and whether its fetch is pending or
-    /// failing. The first state after a start waits for all, because data planes may be serving objects that need them.
+    /// Returns the kind and the fetch state (pending or failing) of each Secret or ConfigMap that is being fetched for an object
+    /// for which `is_changed` holds. With `is_first`, for the first state after the operator's start, the fetches for all objects
+    /// count, because running data planes may already use those Secrets.
     pub fn verdicts(
         &self,
         served: &ObjectSet,
@@ -141,11 +145,13 @@ impl Contents {
         is_changed: impl Fn(&ObjectRef) -> bool,
     ) -> Vec<(Kind, Verdict)> {
         let awaited = self.fetches.pending.iter().filter(|(name, fetch)| {
-            // The owner of a namespace can delete the RoleBinding for its Secrets, and must not keep a replica from starting.
+            // At the start, do not wait for forbidden Secrets: a tenant could otherwise keep a replica from starting by deleting
+            // the RoleBinding in its namespace.
             if is_first {
                 return !fetch.is_forbidden;
             }
-            // If the referrer's version in force needs the same forbidden Secret, holding back its edit gains nothing.
+            // Do not wait for a Secret that we may not read if the object's version in force refers to it too: holding back the
+            // edit would gain nothing.
             self.referred.referrers(name).any(|it| {
                 is_changed(it) && !(fetch.is_forbidden && Referred::named_by(served, it).contains(name))
             })
@@ -162,7 +168,7 @@ impl Contents {
         !self.unused.is_empty()
     }
 
-    /// Drops the objects that nothing refers to, except for those that are `in_use` by older versions of the referrers.
+    /// Drops the Secrets and ConfigMaps that no latest object refers to, except those `in_use` by older versions of objects.
     pub fn drop_unused(&mut self, in_use: &BTreeSet<ObjectRef>, latest: &mut ObjectSet) {
         for name in self.unused.extract_if(.., |name| !in_use.contains(name)) {
             latest.remove(name.0, &name.1);
@@ -226,7 +232,8 @@ impl Contents {
             true => self.unused.insert(name.clone()),
             false => self.unused.remove(name),
         };
-        // Controllers elect their leaders with ConfigMaps, and write them every few seconds.
+        // Ignore updates that change nothing for us. Other controllers rewrite their leader election ConfigMaps every few
+        // seconds.
         let is_unchanged = content.as_ref().map_or(!is_kept, |it| latest.is_unchanged(it));
         if is_unchanged && latest.invalid.get(name) == invalid.as_ref() {
             return;

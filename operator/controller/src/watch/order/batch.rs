@@ -15,9 +15,11 @@ use crate::watch::lists::{Scope, Tick, Verdict};
 use crate::watch::references::{Collection, references};
 use crate::watch::view::{View, copy};
 
-/// How often a batch absorbs changes that arrived during its list requests. Later changes then go into the next batch.
+/// How many times a batch adds the changes that arrived during its list requests, and repeats those requests. After that, new
+/// changes go into the next batch, so that a busy namespace is still served.
 const MAX_ROUNDS: u32 = 3;
-/// How long edits, and batches of only new objects, wait for Secrets and ConfigMaps that cannot be read (design/operator.md).
+/// How long a batch waits for Secrets and ConfigMaps that cannot be read: `CONTENTS_WAIT` if it changes existing objects, and
+/// `CONTENTS_WAIT_OF_NEW` if it only creates objects (design/operator.md).
 const CONTENTS_WAIT: Duration = Duration::from_secs(120);
 const CONTENTS_WAIT_OF_NEW: Duration = Duration::from_secs(5);
 
@@ -43,24 +45,29 @@ pub struct Batch {
     /// The changes up to the resource version [`Self::cut`], and the versions of their objects.
     pub changes: BTreeMap<ObjectRef, Change>,
     pub objects: ObjectSet,
-    /// The resource version after which the batch takes no changes while its lists are under way, and the changes after it.
+    /// The last resource version that the batch includes, fixed while its list requests are under way. Newer changes wait in
+    /// `later`.
     pub cut: Option<u64>,
     pub later: BTreeMap<ObjectRef, Change>,
-    /// The objects that can affect the changes, and the logical time up to which lists must show that their watches are current.
+    /// The sets of objects that can affect the changes. Each has the logical time up to which a list request has to confirm that
+    /// its watch is current, or `None` if it needs no list request.
     pub needs: BTreeMap<Scope, Option<Tick>>,
-    /// Further objects whose watches must be current, if this batch completes the first state after the operator's start.
+    /// Set only for the batch that completes the first state after the operator's start: the objects whose watches list requests
+    /// have to confirm, in addition to those that the changes need.
     pub first_needs: Option<BTreeMap<Scope, Option<Tick>>>,
     /// Since when list requests have shown that no related change is missing, so that the batch waits only for other batches.
     pub confirmed: Option<Tick>,
     /// The unreadable kinds that block this batch, or a batch that it waits for.
     pub unreadable: BTreeSet<Kind>,
-    /// All unreadable kinds that have blocked the batch. Urgent changes that went ahead stay in force until the rest follows.
+    /// All kinds that have ever blocked the batch by being unreadable. They are remembered because the urgent changes that were
+    /// applied ahead of the batch stay in force until the whole batch takes effect.
     pub stuck_on: BTreeSet<Kind>,
     /// Whether the namespace's own RBAC blocks the batch. Other namespaces then do not wait for it.
     pub is_isolated: bool,
     /// When the batch can advance without an event or a list.
     pub deadline: Option<Instant>,
-    /// The logical time after the kept copy of a lost policy last expired. Only a later list shows all writes from its lifetime.
+    /// The logical time at which the temporary copy of a removed policy last expired. List requests have to begin after it, so
+    /// that they show all writes that were made while the copy was in force.
     pub after_lingering: Tick,
     has_needs: bool,
     rounds: u32,
@@ -106,7 +113,7 @@ impl Batch {
         all.hosts = change.hosts;
     }
 
-    /// Lets the batch take changes of any resource version again, and moves those that were left for the next batch into it.
+    /// Removes the batch's upper bound on resource versions (`cut`), and moves the changes from `later` into the batch.
     pub fn reopen(&mut self, latest: &ObjectSet, rounds: u32) {
         (self.cut, self.rounds, self.confirmed) = (None, rounds, None);
         take(&mut self.later).into_iter().for_each(|(name, change)| self.add(latest, name, change));
@@ -122,7 +129,8 @@ impl Batch {
             .unwrap_or(0)
     }
 
-    /// Fixes the last resource version that the batch takes. It must be no older than [`Self::newest`], and is not moved again.
+    /// Makes `version` the last resource version that the batch includes, and stops it from absorbing newer changes. `version`
+    /// must be no older than [`Self::newest`].
     pub fn cut_at(&mut self, latest: &ObjectSet, version: u64) {
         self.reopen(latest, MAX_ROUNDS);
         self.cut = Some(version);
@@ -187,8 +195,9 @@ impl Batch {
         verdicts.iter().all(|(_, verdict)| *verdict == Verdict::Current)
     }
 
-    /// Returns whether the batch may take effect without the changes that came after it. An earlier version of an object may
-    /// refer to objects that are gone by now, or were never fetched.
+    /// Returns whether the batch may take effect without the newer changes in `later`. It has to have absorbed newer changes for
+    /// `MAX_ROUNDS` rounds first. It waits up to three times as long if its outdated version of an object refers to something
+    /// that is gone by now, or was never fetched.
     fn may_be_cut(&self, view: &View) -> bool {
         let is_missing = |(kind, key): &ObjectRef| {
             !key.name.is_empty()

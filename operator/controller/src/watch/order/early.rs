@@ -1,4 +1,5 @@
-//! Lets the changes take effect that must not be held back with their namespace's batch. None removes protection from a request.
+//! Applies the changes that must not wait for the other held-back changes of their namespace, such as new endpoints or a renewed
+//! certificate. None of these changes removes protection from a request.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -19,7 +20,8 @@ use crate::watch::contents::Contents;
 use crate::watch::references::{backends_of, references, spec};
 use crate::watch::view::View;
 
-/// The most held-back versions of one policy that are enforced, and the most policies created and deleted while one batch waits.
+/// While a batch is blocked, at most this many held-back edits of one policy are enforced. It also limits how many policies stay
+/// enforced that were created and deleted again during that time.
 const MAX_VERSIONS: usize = 8;
 
 /// Returns whether a change can take effect at once: it changes only endpoints, or adds or drops an unused Secret or ConfigMap.
@@ -31,7 +33,8 @@ pub fn is_unordered(view: &View, name @ (kind, key): &ObjectRef) -> bool {
             let is_empty = new.endpoints.is_empty();
             backends_of(&old).eq(backends_of(&new)) && (is_empty || ports(&old).is_subset(&ports(&new)))
         }
-        // A slice may be deleted at once if other slices have endpoints for the same ports.
+        // The deletion of an EndpointSlice takes effect at once if other slices of the Service have ready endpoints for the same
+        // ports.
         (Some(AnyObject::EndpointSlice(_)), None) => {
             references(&view.served.objects, name).iter().all(|it| view.index.times(&it.target, name) > 1)
         }
@@ -49,7 +52,8 @@ pub fn version_names((kind, key): &ObjectRef) -> impl Iterator<Item = ObjectRef>
     numbers.map(|number| (*kind, ObjectKey::new(&key.namespace, format!("{}(edit-{number})", key.name))))
 }
 
-/// Enforces a version of a protecting policy in addition to the earlier ones, which outdated routes may still need.
+/// Enforces a held-back `version` of a protecting policy next to its earlier versions, under a name of its own. The earlier
+/// versions stay, because the routes in force are outdated too and may still need them.
 fn add_version(view: &mut View, name: &ObjectRef, version: Option<AnyObject>) {
     let Some(wanted) = version.as_ref().map(spec) else { return };
     let names = Vec::from_iter([name.clone()].into_iter().chain(version_names(name)));
@@ -57,7 +61,8 @@ fn add_version(view: &mut View, name: &ObjectRef, version: Option<AnyObject>) {
     serve(view, names.iter().find(fits).unwrap_or(&names[MAX_VERSIONS]), version);
 }
 
-/// Applies the urgent changes of a blocked batch. `new_hosts` are the hosts of all held-back routes that may replace another.
+/// Applies those changes of a blocked batch that cannot wait. `new_hosts` are the hosts of the held-back routes of all batches: a
+/// deleted route with such a host stays in force, because its replacement may be among them.
 pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hosts: &BTreeSet<String>) {
     let (served, latest) = (view.served.objects.clone(), view.latest.clone());
     // A deleted route stays in force while any protecting policy loses a target: the route's own policies may be deleted too.
@@ -73,7 +78,7 @@ pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hos
     let lacks_only_contents =
         !batch.stuck_on.is_empty() && batch.stuck_on.iter().all(|kind| kind.is_content());
     let mut abandoned = 0;
-    // Skip the temporary copies of lost policies: the policy that they were copied from is still in force.
+    // Skip the temporary copies that stand in for removed policies: while the batch is blocked, the originals are still in force.
     for name @ (kind, key) in batch.names().filter(|(_, key)| !is_lingering(&key.name)) {
         let (old, new) = (served.get(*kind, key), latest.get(*kind, key));
         let is_urgent = match (&old, &new) {
@@ -137,7 +142,8 @@ pub fn is_same_object(old: Option<&AnyObject>, new: Option<&AnyObject>) -> bool 
     old.zip(new).is_some_and(|(old, new)| old.metadata().uid == new.metadata().uid)
 }
 
-/// Passes a version of an object to translation under a name, unless translation has that version already.
+/// Passes `object` to translation as `name`, renaming it if necessary, or removes `name` if `object` is `None`. Does nothing if
+/// translation has exactly that already.
 pub fn serve(view: &mut View, name: &ObjectRef, mut object: Option<AnyObject>) {
     if let Some(metadata) = object.as_mut().filter(|it| it.key() != name.1).map(AnyObject::metadata_mut) {
         (metadata.name, metadata.uid, metadata.resource_version) = (Some(name.1.name.clone()), None, None);
@@ -149,12 +155,14 @@ pub fn serve(view: &mut View, name: &ObjectRef, mut object: Option<AnyObject>) {
     }
 }
 
-/// Returns a policy that refuses what `new` refuses while `old` stays in force, and replaces no other; `None` if `old` suffices.
+/// Returns an additive AccessPolicy that enforces the held-back edit `new` while the earlier version `old` stays in force. Being
+/// additive, it replaces no other policy. `None` if `old` already enforces all of `new`.
 fn restriction(old: Option<&Arc<AccessPolicy>>, new: &AccessPolicy) -> Option<AnyObject> {
     let mut policy = new.clone();
     let spec = &mut policy.spec;
     spec.additive = Some(true);
-    // A client cannot be expected to pass the same login twice.
+    // If only the targets, or only the address and authorization rules, have changed, enforce just that difference: a client
+    // cannot be expected to pass the same login twice.
     if let Some(old) = old.map(|old| AccessPolicySpec { additive: Some(true), ..old.spec.clone() }) {
         let (mut retargeted, mut with_new_rules) = (old.clone(), old.clone());
         retargeted.target_refs.clone_from(&spec.target_refs);

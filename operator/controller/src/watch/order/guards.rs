@@ -86,8 +86,8 @@ fn attached<S: DescendantSpec>(
     attached.map(|(key, _)| (S::KIND, key.clone()))
 }
 
-/// Returns a copy of a policy for other targets, without metadata. The copy has only the settings that can refuse a request, or
-/// forbid cleartext or caching, and replaces no other policy. `None` if no such setting is left.
+/// Returns a copy of the policy `guard` that applies to `targets` instead of its own, without metadata. The copy keeps only the
+/// settings that can refuse a request, or forbid cleartext or caching, and replaces no other policy. `None` if there are none.
 pub fn refusing_part<'t>(guard: &AnyObject, targets: impl Iterator<Item = &'t Target>) -> Option<AnyObject> {
     fn object<S: DescendantSpec>(spec: S) -> std::sync::Arc<Object<S>> {
         Object { metadata: Default::default(), spec, status: None }.into()

@@ -1,7 +1,8 @@
-//! Keeps the old version of a protecting policy on the targets that have lost it, for [`LINGER`]. Helm deletes a policy just
-//! before its route, so the cluster itself passes through an unprotected state.
+//! Keeps a protecting policy in force for [`LINGER`] on the targets from which it was removed. Helm deletes a policy just before
+//! its route, which would otherwise leave the route unprotected for a moment.
 //!
-//! The kept ("lingering") copy is one more object of the latest state. Its creation and deletion are ordered like any change.
+//! This temporary ("lingering") copy of the policy is added to the latest state like any object. Its creation and deletion are
+//! held back and confirmed like any other change.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -21,9 +22,10 @@ pub const LINGER: Duration = Duration::from_secs(5);
 #[derive(Default)]
 pub struct LingeringGuards {
     lost: BTreeMap<ObjectRef, LostGuard>,
-    /// The policies that each target has recently gained, by policy kind and target, and until when they can replace a lost one.
+    /// The policies that were recently attached to each target, by policy kind and target. Until the given time, each can count
+    /// as the replacement of a policy that is removed from that target.
     gained: BTreeMap<(Kind, String), (Vec<ObjectRef>, Instant)>,
-    /// The policies whose temporary copies, which protect their lost targets, have changed.
+    /// The policies whose temporary copy has gained or lost a target since the last call of `take_changes`.
     changed: BTreeSet<ObjectRef>,
 }
 
@@ -57,11 +59,13 @@ impl LingeringGuards {
         }
     }
 
-    /// Records that a target has lost a policy. A policy that was replaced is not kept, since clients may be unable to pass both.
+    /// Records that the policy `guard` no longer applies to `target`, so that it stays in force there for a few seconds. That is
+    /// skipped if the target has just gained a replacement of the same kind, since clients may be unable to pass both policies.
     fn lose(&mut self, before: &ObjectSet, guard: &ObjectRef, text: &str, target: &Target) {
         let now = Instant::now();
         if let Some((gained, end)) = self.gained.get_mut(&(guard.0, text.to_owned())) {
-            // Policies that were attached together do not replace each other.
+            // If the removed policy was itself attached just now, the policies that were attached with it are not its
+            // replacements.
             if *end <= now || gained.contains(guard) {
                 gained.clear();
             }
@@ -118,7 +122,8 @@ impl LingeringGuards {
                 self.lost.remove(&guard);
             }
             let key = ObjectKey::new(&guard.1.namespace, lingering::of_policy(&guard.1.name));
-            // The copy poses as the newest policy, which loses every conflict, and is the first to exceed a quota.
+            // Give the copy the latest possible creation time. It then loses every conflict with a real policy, and is the first
+            // to be left out when a quota is exceeded.
             let metadata = ObjectMeta {
                 name: Some(key.name.clone()),
                 namespace: Some(key.namespace.clone()),

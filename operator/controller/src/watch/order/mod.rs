@@ -40,13 +40,15 @@ pub struct Order {
     pub is_serving: bool,
     /// When [`Self::release`] is due without an event or a list.
     pub deadline: Option<Instant>,
-    /// Whether the batches have changed since the last report of those that an unreadable kind blocks, and which were blocked.
+    /// Whether any batch has changed since `handle_stuck` last processed the blocked batches. `stuck` has the namespaces that
+    /// were blocked then, with the unreadable kinds.
     has_changed: bool,
     stuck: BTreeMap<String, BTreeSet<Kind>>,
 }
 
 impl Order {
-    /// Begins to check that the watches are current for the first state after the start, whose kinds were listed one by one.
+    /// Starts the check that has to pass before the first state after the operator's start is served. The kinds were first listed
+    /// at different times, so new list requests have to confirm that all their watches are current.
     pub fn begin(&mut self, view: &mut View) {
         let tick = Some(view.lists.tick());
         let all = view.index.collections().flat_map(|it| guards(it).chain([it.clone()]));
@@ -83,7 +85,8 @@ impl Order {
         }
         let namespace = self.batch_name(&name);
         let (served, latest) = (view.served.objects.get(name.0, &name.1), view.latest.get(name.0, &name.1));
-        // Kubernetes deletes the workload with its Gateway, and the operator must not create it again meanwhile.
+        // Apply the deletion of a Gateway at once. Kubernetes deletes its workload, which the operator must not recreate
+        // meanwhile.
         if name.0 == Kind::Gateway && !early::is_same_object(served.as_ref(), latest.as_ref()) {
             early::serve(view, &name, None);
         }
@@ -93,7 +96,8 @@ impl Order {
         }
         let guards = self.lingering.entry(namespace.clone()).or_default();
         guards.note(before, &view.latest, &name);
-        // Drop a deleted namespace's kept policies now: the operator may lose its permissions there, and could never confirm it.
+        // When a namespace is deleted, drop the temporary copies of its removed policies at once. Their later expiry would have
+        // to be confirmed by list requests, which the operator may no longer be permitted to make there.
         if name.0 == Kind::Namespace && latest.is_none() {
             guards.expire(Instant::now() + LINGER);
         }
@@ -115,12 +119,14 @@ impl Order {
         self.has_changed = true;
     }
 
-    /// Writes the new or expired temporary copies of lost policies into the latest state. Returns whether there were any.
+    /// Adds the new temporary copies of a namespace's removed policies to the latest state, and removes the expired copies.
+    /// Returns whether anything has changed.
     fn pass_on_lingering(&mut self, view: &mut View, namespace: &str, version: Option<u64>) -> bool {
         let changes =
             self.lingering.get_mut(namespace).map(LingeringGuards::take_changes).unwrap_or_default();
         let has_changes = !changes.is_empty();
-        // Reopen the batch, or a policy's removal could take effect without its temporary copy, which would be in the next batch.
+        // If the batch includes this resource version, let it take the copies too. They would otherwise go into the next batch,
+        // and the removal of a policy could take effect without its temporary copy.
         if let Some(batch) = self.batches.get_mut(namespace)
             && has_changes
             && version <= batch.cut
@@ -156,7 +162,8 @@ impl Order {
         self.handle_stuck(view, contents);
     }
 
-    /// Removes the expired copies of lost policies. That restarts the list requests of a batch, so it waits for running ones.
+    /// Removes the expired temporary copies of removed policies. A namespace whose list requests are under way is skipped for
+    /// now, because the removal would restart them.
     fn end_lingering(&mut self, view: &mut View, now: Instant) {
         for namespace in Vec::from_iter(self.lingering.keys().cloned()) {
             if self.batches.get(&namespace).is_some_and(|it| it.cut.is_some() && it.unreadable.is_empty()) {
@@ -170,7 +177,8 @@ impl Order {
         self.lingering.retain(|_, guards| !guards.is_empty());
     }
 
-    /// Drops the deleted Secrets, CAs and grants, except for those that only the temporary copies of lost policies use.
+    /// Removes the Secrets, CAs and ReferenceGrants in `deleted` from the state for translation. An object stays for as long as
+    /// temporary copies of removed policies use it and nothing else does.
     fn drop_deleted(&mut self, view: &mut View) {
         if self.deleted.is_empty() {
             return;
@@ -184,7 +192,8 @@ impl Order {
             referrers.map(|referrer| index.times(name, &referrer)).sum()
         };
         self.deleted.retain(|name| {
-            // A reference can use any grant of the namespace, so grants are counted together.
+            // References do not name the ReferenceGrant that permits them, so the uses of all grants of a namespace are counted
+            // as one.
             let any = (Kind::ReferenceGrant, ObjectKey::new(&name.1.namespace, ""));
             let used = if name.0 == any.0 { &any } else { name };
             let all = uses(&view.index, used);
@@ -213,7 +222,8 @@ impl Order {
         let ready = all.filter(|it| !blocked.contains(it) && !entangled.contains(it));
         let ready = Vec::from_iter(ready.map(|position| namespaces[position].clone()));
         if ready.is_empty() {
-            // Each of these batches needs a change that another has left for later, so all get one last resource version.
+            // Each of these batches waits for a change that another batch has postponed to its next batch. Extend them all to the
+            // same resource version, so that they can take effect together.
             let Some(cut) = entangled.iter().map(|it| batches[*it].newest()).max() else { return false };
             entangled.into_iter().for_each(|position| batches[position].cut_at(&view.latest, cut));
         }
@@ -225,7 +235,8 @@ impl Order {
         let Some(batch) = self.batches.remove(namespace) else { return };
         let latest = view.latest.clone();
         for name in batch.changes.keys() {
-            // Prefer the latest version, which may have a newer status, unless it has a change for the next batch.
+            // Serve the latest version of the object, which may have a newer status. If the object has a further change that
+            // belongs to the next batch, serve this batch's version instead.
             let objects = if batch.later.contains_key(name) { &batch.objects } else { &latest };
             let may_serve_guard =
                 name.0.is_content() || [Kind::ClusterTrustBundle, Kind::ReferenceGrant].contains(&name.0);

@@ -1,4 +1,5 @@
-//! Finds the kinds and namespaces that can affect a change: the object's references, its referrers, and the policies of all.
+//! Finds the kinds and namespaces whose watches have to be current before the change of an object takes effect: those of the
+//! objects that it refers to, of the objects that refer to it, and of the policies for any of these.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::Relaxed;
@@ -58,8 +59,8 @@ pub fn targets(objects: &ObjectSet, (kind, key): &ObjectRef) -> Vec<ObjectRef> {
     targets.into_iter().map(|target| (target.kind, target.key)).chain(selected).collect()
 }
 
-/// Returns the objects that can affect the change of an object from the version in force to that in `next`, each with whether
-/// they have to be listed.
+/// Returns the sets of objects that can affect the change of the object `name` from its version in force to that in `next`. The
+/// value is `true` if a list request has to confirm that the set's watch is current.
 pub fn needs(view: &View, next: &ObjectSet, name: &ObjectRef) -> BTreeMap<Scope, bool> {
     let gateways = gateways_of([&view.served.objects, next], name);
     if gateways.as_ref().is_some_and(|all| all.iter().all(|gateway| is_foreign(view, gateway))) {
@@ -80,7 +81,8 @@ pub fn needs(view: &View, next: &ObjectSet, name: &ObjectRef) -> BTreeMap<Scope,
     scopes
 }
 
-/// Returns the Gateways that a route names in both states; `None` for any other object, and if a ListenerSet leads to more.
+/// Returns the Gateways that a route names as parents in either of the `states`. `None` if the object is no route, or if a parent
+/// is a ListenerSet, which can lead to further Gateways.
 fn gateways_of(states: [&ObjectSet; 2], (kind, key): &ObjectRef) -> Option<BTreeSet<ObjectKey>> {
     let name = RouteName { key: key.clone(), kind: kind.as_route()? };
     let mut gateways = BTreeSet::new();
@@ -97,7 +99,8 @@ fn gateways_of(states: [&ObjectSet; 2], (kind, key): &ObjectRef) -> Option<BTree
     Some(gateways)
 }
 
-/// Returns whether a Gateway is known to be another controller's. If it becomes ours, its routes and policies are listed then.
+/// Returns whether a Gateway is known to be another controller's, so that changes of its routes need no list request. If the
+/// Gateway becomes ours, that change waits for lists of its routes and policies.
 fn is_foreign(view: &View, gateway: &ObjectKey) -> bool {
     [&view.served.objects, &view.latest].iter().all(|objects| {
         let class = objects.gateways.get(gateway).map(|it| ObjectKey::new("", &it.spec.gateway_class_name));
@@ -106,7 +109,8 @@ fn is_foreign(view: &View, gateway: &ObjectKey) -> bool {
     })
 }
 
-/// Returns the collections that can affect the change of an object, each with whether it has to be listed.
+/// Returns each kind and namespace whose objects can affect the change of the object `name`. The value is `true` if a list
+/// request has to confirm that their watch is current.
 fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) -> BTreeMap<Collection, bool> {
     let (served, own) = (&view.served.objects, Collection::of(name));
     let (old, new) = (served.get(*kind, key), next.get(*kind, key));
@@ -118,26 +122,28 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
         _ => subjects.push(name.clone()),
     }
     let mut all = BTreeSet::from_iter(subjects.iter().flat_map(|it| view.index.referrers(it)).cloned());
-    // Include held-back referrers: an object that only they use must not be removed before their next edit arrives.
+    // Also count references from objects whose changes are still held back. If only those use this object, its removal must wait
+    // for their next edit, which may not have arrived yet.
     all.extend(
         subjects.iter().filter(|_| old.is_some()).flat_map(|it| view.latest_index.referrers(it)).cloned(),
     );
     if all.is_empty() && !is_policy && !kind.is_route() && !PARENT_KINDS.contains(kind) {
         return BTreeMap::new();
     }
-    // Follow references through classes and ListenerSets, which only link the object to its real users.
+    // Classes and ListenerSets only pass a reference on, so add the objects that refer to them as well.
     let is_data = kind.is_content() || *kind == Kind::EndpointSlice;
     close(&mut all, |it| {
         let is_link = matches!(it.kind, Kind::GatewayClass | Kind::IngressClass)
             || it.kind == Kind::ListenerSet && !is_data;
         view.index.referrers(&any_in(it)).take_while(|_| is_link).cloned().collect()
     });
-    // Listeners select namespaces by their labels.
+    // Listeners admit routes by the labels of their namespaces, so the Namespaces have to be current too.
     let tenants = all.iter().filter(|it| PARENT_KINDS.contains(kind) && !it.namespace.is_empty());
     all.extend(Vec::from_iter(tenants.map(|it| it.with(Kind::Namespace))));
     all.extend(subjects.iter().filter(|subject| *subject != name).map(Collection::of));
 
-    // A namespace can have thousands of Services and Secrets, so a route lists them only if one that it names is missing.
+    // A namespace can have thousands of Services and Secrets, so a route's change needs a list of them only if the route refers
+    // to a missing one.
     let (mut resolved, mut missing) = (BTreeSet::new(), BTreeSet::new());
     for reference in references(next, name).iter().filter(|it| it.target.0 != Kind::EndpointSlice) {
         let collection = Collection::of(&reference.target);
@@ -163,9 +169,10 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
             .referrers(&any_in(from))
             .take_while(|_| from.kind == Kind::Gateway && !kind.is_route());
         let siblings = siblings.filter(|it| match *kind {
-            // ListenerSets add ports to the Service that parameters describe.
+            // Parameters describe the Gateway's Service, to which its ListenerSets add ports, so those have to be current too.
             Kind::GatewayClass | Kind::Parameters => it.kind == Kind::ListenerSet,
-            // Routes may have taken over the hosts of the class's Ingresses.
+            // When an IngressClass changes or goes away, routes may take over the hosts of its Ingresses, so they have to be
+            // current.
             Kind::IngressClass => old.is_some() && PEERS[0].contains(&it.kind),
             _ => false,
         });
@@ -174,19 +181,21 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
     let aliased = resolved.iter().flat_map(|it| view.index.targets(it));
     let of_all = all.iter().chain(&resolved).chain(aliased).chain([&own]).flat_map(guards);
     all.extend(Vec::from_iter(of_all.filter(|guard| if is_policy { guard.kind == *kind } else { !is_data })));
-    // A ReferenceGrant exposes the backends of its own namespace.
+    // A ReferenceGrant exposes the backends of its namespace, so the policies for those backends have to be current.
     all.extend(guards(&own.with(Kind::Service)).filter(|_| *kind == Kind::ReferenceGrant && new.is_some()));
     let peers = PEERS.into_iter().filter(|peers| old.is_some() && peers.contains(kind)).flatten();
     all.extend(peers.map(|peer| own.with(*peer)));
-    // An Ingress replaces a route only once its class exists.
+    // A route may be replaced by an Ingress, which is served only once its IngressClass is known, so classes have to be current.
     all.extend(
         (old.is_some() && PEERS[0].contains(kind)).then(|| Collection::of_cluster(Kind::IngressClass)),
     );
 
-    // The object's own watch is ordered, so it needs no list, unless the edit names something missing and may be outdated.
+    // A watch delivers its own kind in order, so the object's kind and namespace need no list request. The exception is an edit
+    // that refers to a missing object, since a newer edit may be on its way.
     all.remove(&own);
     all.extend((old.is_some() && !missing.is_empty()).then_some(own));
-    // Edits of only `TUNING_FIELDS` need fewer lists. Not so for policies: one that went ahead equals its version in force.
+    // An edit that changes only `TUNING_FIELDS` needs fewer list requests. Policies are excluded: a policy that was applied ahead
+    // of its blocked batch equals its version in force, so any edit of it would look harmless here.
     if !is_data
         && !is_policy
         && old.zip(new).is_some_and(|(old, new)| essence(*kind, &old) == essence(*kind, &new))
@@ -236,7 +245,7 @@ fn essence<'a>(kind: Kind, object: &'a AnyObject) -> impl PartialEq + use<'a> {
         match value {
             Value::Array(items) => items.iter_mut().for_each(remove_tuning),
             Value::Object(fields) => {
-                // A weight of 0 is kept: changing it decides whether the backend gets requests at all.
+                // Keep a weight of 0: a change from or to 0 decides whether the backend gets any requests.
                 fields.retain(|name, value| !TUNING_FIELDS.contains(&name.as_str()) || *value == 0);
                 fields.values_mut().for_each(remove_tuning);
             }

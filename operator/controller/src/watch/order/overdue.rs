@@ -39,8 +39,8 @@ impl Order {
             .collect()
     }
 
-    /// Exports the number of held-back routes, and the oldest change's age. The age skips namespaces that their own RBAC blocks,
-    /// so that no tenant can raise the alert.
+    /// Updates the metrics for the number of held-back routes and the age of the oldest held-back change. The age ignores
+    /// namespaces that are blocked by their own RBAC rules, so that no tenant can trigger an alert on that metric.
     pub fn export(&self, latest: &ObjectSet, telemetry: &Telemetry) {
         let routes = self
             .batches
@@ -93,7 +93,8 @@ impl Order {
             if is_moving_again {
                 continue;
             }
-            // The batch's older version of an object must not replace a newer one that is applied early.
+            // `serve_urgent` applies the latest versions of objects. Move the later changes into the batch first, or the batch
+            // would overwrite those versions with older ones when it takes effect.
             if !batch.later.is_empty() {
                 batch.reopen(&view.latest, 0);
                 self.deadline = Some(Instant::now());

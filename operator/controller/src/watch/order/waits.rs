@@ -10,12 +10,14 @@ use super::batch::{Batch, Change};
 use super::needs::close;
 use crate::watch::references::Collection;
 
-/// The hosts of a route, an Ingress or their parent. The name of a parent or of its listener stands for all of its hosts.
+/// The hosts of a route, an Ingress, a ListenerSet or an IngressClass. `NAMESPACE/PARENT/LISTENER` stands for all hosts of a
+/// listener, and `NAMESPACE/PARENT/` for all hosts of a parent.
 #[derive(Clone, Default)]
 pub struct Hosts {
     /// The hosts that the object asks for.
     pub own: BTreeSet<String>,
-    /// The wildcards and parents whose routes would get the object's requests if it were gone.
+    /// The less specific hosts, such as `*.example.com` or a whole listener, whose routes would get the object's requests without
+    /// it.
     pub wider: BTreeSet<String>,
 }
 
@@ -27,7 +29,7 @@ impl Hosts {
             let of_class = objects.ingresses.values().take_while(|_| *kind == Kind::IngressClass);
             let of_class = of_class.filter(|it| fields::class(it).is_none_or(|class| class == key.name));
             own.extend(of_class.flat_map(|ingress| fields::hosts(ingress)));
-            // Nothing can take the requests of a Gateway but its own routes.
+            // A Gateway needs no hosts here: only its own routes can take its requests.
             if !kind.is_route() && *kind != Kind::ListenerSet {
                 continue;
             }
@@ -53,9 +55,10 @@ impl Hosts {
 
 /// Which batches of held-back changes wait for which. A batch is identified by its index.
 pub struct Waits {
-    /// For each batch, the confirmed batches that wait for it, because one of its older changes can affect them.
+    /// For each batch, the indexes of the confirmed batches that wait for it, because it has an older change that can affect
+    /// theirs.
     waiters: Vec<Vec<usize>>,
-    /// The batches that wait for a change that another batch has left for its successor.
+    /// The batches that wait for a change which another batch has postponed to its next batch (`Batch::later`).
     pub beyond_cut: BTreeSet<usize>,
 }
 
@@ -67,7 +70,7 @@ struct Entry<'a> {
 }
 
 impl Waits {
-    /// Compares the objects that can affect each confirmed batch with the changes of all other batches.
+    /// Finds which batches wait for which: a confirmed batch waits for each other batch with an older change that can affect it.
     pub fn new(batches: &[&mut Batch]) -> Self {
         let mut by_collection = BTreeMap::<Collection, Vec<Entry<'_>>>::new();
         let mut by_host = BTreeMap::<&String, Vec<Entry<'_>>>::new();
@@ -87,7 +90,8 @@ impl Waits {
         let mut waits = Self { waiters: vec![Vec::new(); batches.len()], beyond_cut: BTreeSet::new() };
         for (position, batch) in batches.iter().enumerate() {
             let Some(confirmed) = batch.confirmed else { continue };
-            // An edit that needs no list moves no request to or from another route.
+            // A batch that needs no list request, such as an edit of weights, moves no request between routes, so its hosts are
+            // ignored.
             let is_listed = batch.needs.values().any(Option::is_some);
             let hosts = BTreeSet::from_iter(
                 batch.changes.values().filter(|_| is_listed).flat_map(|it| &it.hosts.own),

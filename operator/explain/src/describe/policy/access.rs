@@ -27,7 +27,8 @@ pub struct Access {
     /// The policy that is required or named, and is not in force.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unmet: Option<PolicyName>,
-    /// Why the `unmet` policy makes the rule or listener refuse all requests, if the policy is not just absent.
+    /// Why the `unmet` policy cannot be enforced, so that all requests are refused. `None` if that policy is missing or not in
+    /// force.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<&'static str>,
 }

@@ -83,7 +83,8 @@ impl Applied {
     }
 }
 
-/// Drops protection that does not come from policies. It is not shown, so it must not split listeners into separate entries.
+/// Resets `access` if no AccessPolicy applies. Protection by filters or client certificates is not shown in entries, so listeners
+/// that differ only in that protection must not get separate entries.
 fn if_covered(access: Access) -> Access {
     if access.is_empty() { Access::default() } else { access }
 }

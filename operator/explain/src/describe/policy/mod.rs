@@ -111,7 +111,8 @@ pub struct Policies<'a> {
     /// Caches each setting's description, since one policy can reach thousands of rules and hold whole error pages.
     described: RefCell<BTreeMap<(&'a str, TrafficField), Arc<Described>>>,
     backends: RefCell<BTreeMap<BackendKey, Vec<Setting>>>,
-    /// Caches the described checks of each AccessPolicy, by whether they are for layer 4 and whether only addresses count.
+    /// Caches the description of each AccessPolicy's checks. The flags in the key say whether the listener is for TCP, TLS or
+    /// UDP, and whether only the policy's address checks apply to the rule.
     checked: RefCell<BTreeMap<(PolicyName, bool, bool), Arc<Checked>>>,
 }
 
@@ -150,7 +151,8 @@ impl<'a> Policies<'a> {
             let (described, is_enforced) = (found.value, found.is_enforced);
             Some(Setting { name, described, policy: Some(policy.clone()), level, is_enforced, overrides })
         };
-        // Without a rule there is only the Gateway's error response, which has nothing to compress unless a page replaces it.
+        // Requests that match no rule get only the Gateway's own error response. Compression applies to it only if a policy
+        // replaces it with an error page.
         let has_pages = || setting(TrafficField::ErrorResponses).is_some_and(|it| !it.described.is_neutral);
         let applies = |field: &TrafficField| match field {
             TrafficField::ResponseHeaders | TrafficField::ErrorResponses => true,

@@ -19,7 +19,8 @@ pub struct Described {
 }
 
 impl Described {
-    /// Creates a value without its `null` fields. If there are no `parts`, it is neutral and is described as `neutral`.
+    /// Creates a setting's value without its `null` fields, described by `parts`. Without `parts`, the setting has no effect, and
+    /// the text `neutral` is its description.
     pub(super) fn new(mut value: Value, parts: impl IntoIterator<Item = String>, neutral: &str) -> Self {
         remove_nulls(&mut value);
         let parts = Vec::from_iter(parts);

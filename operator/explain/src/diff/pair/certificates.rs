@@ -27,8 +27,8 @@ impl Certificates {
         (offered[0] != offered[1]).then_some(Self(offered))
     }
 
-    /// Returns the Secret that a host had, unless the host still has that Secret, or a certificate that is known to be valid for
-    /// the host.
+    /// Returns the Secret of the certificate that `host` loses with the new listener. `None` if the host keeps that Secret, or
+    /// gets another certificate that is known to be valid for it.
     pub(crate) fn lost(&self, host: &str) -> Option<&ObjectKey> {
         let [old, new] = self.0.each_ref().map(|all| {
             all.iter()
@@ -44,7 +44,7 @@ impl Certificates {
             if !new.clone().any(is_kept) {
                 return Some(&earlier.secret);
             }
-            // The remaining certificates are only fallbacks.
+            // This certificate is known to be meant for the host, so the old listener's further certificates were only fallbacks.
             if earlier.hostname.is_some() || earlier.names.is_some() {
                 break;
             }
@@ -63,7 +63,8 @@ impl Offered {
     }
 }
 
-/// Returns whether a served Ingress names a Secret that the files lack. Only the old version assumes such a Secret by itself.
+/// Returns whether an Ingress of this version names a TLS Secret that the files lack, and that the cluster is thus expected to
+/// have. Only the old version gets a placeholder for such a Secret automatically, which must not look like a lost certificate.
 fn is_left_to_cluster(Taker { input, place, .. }: &Taker<'_>, secret: &ObjectKey) -> bool {
     let ingresses =
         input.snapshot.objects.ingresses.iter().filter(|(key, _)| key.namespace == secret.namespace);

@@ -81,7 +81,8 @@ impl<'t> Facts<'t> {
                 (twin.weight == 0) == is_standby
                     && twin.target.backend().is_some_and(|twin| twin.without_filter() == key.without_filter())
             };
-            // The logged request went to a backend that both rules have.
+            // Compare only the backends that both rules have: the logged request has the same outcome in both, so it went to one
+            // of those.
             if !references(other).iter().any(is_twin) {
                 continue;
             }
@@ -148,7 +149,7 @@ impl<'t> Facts<'t> {
         backend
     }
 
-    /// Returns as much of a destination as both versions know.
+    /// Returns where a backend leads, without the parts that either version does not know, so that those are no difference.
     fn destination(&self, key: &BackendKey) -> Value {
         let (takers, service) = ([self.own, self.other], service_of(key));
         if takers.iter().any(|taker| is_unread(taker.input, Kind::Service, &key.object)) {

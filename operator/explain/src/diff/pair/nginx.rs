@@ -26,7 +26,8 @@ const HEADERS: [&str; 14] = [
     "x-scheme",
 ];
 
-/// Returns whether only one version has an Ingress for the request, or only one stands in for ingress-nginx.
+/// Returns whether the change is a migration from or to Ingresses: only one version takes the request with an Ingress, or only
+/// one imitates the headers of ingress-nginx.
 pub(super) fn is_migration(takers: [&Taker<'_>; 2]) -> bool {
     let [old, new] = takers.map(|Taker { place, plan, .. }| {
         let data_plane = plan.parameters.data_plane.as_ref();
@@ -45,7 +46,7 @@ pub(super) fn is_default_header(name: &str, value: &str) -> bool {
         || (HEADERS.iter().any(is_listed) && (value.is_empty() || value.starts_with("%{")))
 }
 
-/// Removes from a setting of a TrafficPolicy what no annotation has asked for.
+/// Removes from a TrafficPolicy setting the values that only reproduce defaults of ingress-nginx, such as its three tries.
 pub(super) fn remove_default(name: &str, value: &mut Value) {
     match name {
         "requestBuffer" => *value = Value::Null,

@@ -17,7 +17,7 @@ use crate::diff::headline::{Headline, Side, opens_exit};
 use crate::diff::limits;
 use crate::diff::settings::lost_body_limit;
 
-/// Says how the new rule may admit requests that the old rule refused.
+/// Describes why the new rule may admit requests that the old rule refused; `None` if no check is lost.
 pub(super) fn lost_checks(takers @ [old, new]: [&Taker<'_>; 2], facts: &[Facts<'_>; 2]) -> Option<String> {
     let checks = takers.map(|taker| taker.place.checks());
     if checks[0].is_empty() {
@@ -70,8 +70,9 @@ pub(crate) fn refuse_alike([old, new]: [&Taker<'_>; 2]) -> bool {
         && new.place.enforced().filter_map(|guard| guard.name.parse().ok()).all(has_same_sources)
 }
 
-/// Returns whether the policies are equal but for the generated names of backends, and for credentials that were not read. A
-/// request whose credentials are checked is undecided unless the rules [`refuse_alike`].
+/// Returns whether the AccessPolicies of two rules differ only in generated backend names, and in credentials whose Secrets were
+/// not read. Ignoring the credentials is safe here: a request that needs them is reported as undecided unless the rules
+/// [`refuse_alike`].
 fn differ_only_in_stand_ins(takers @ [old, new]: [&Taker<'_>; 2], facts: &[Facts<'_>; 2]) -> bool {
     let lacks_secrets = takers.iter().any(|taker| {
         taker.input.is_live() || taker.input.assumed.iter().any(|(kind, _)| *kind == Kind::Secret)

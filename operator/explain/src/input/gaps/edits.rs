@@ -13,11 +13,11 @@ use crate::input::Input;
 /// The objects that differ between the old and the new manifests.
 #[derive(Default)]
 pub(super) struct Edits {
-    /// The names, hosts and targets of the edited objects.
+    /// The names and hosts of the edited objects, and the names of the targets of edited policies.
     subjects: Words,
-    /// The names that the edited objects refer to.
+    /// The names of the objects that the edited objects refer to, and of the edited objects' namespaces.
     references: Words,
-    /// Whether an edited object can apply to objects that were not loaded.
+    /// Whether an edit can affect objects that were not loaded without naming them, as the edit of a Gateway or a class can.
     is_wide: bool,
 }
 

@@ -26,9 +26,10 @@ pub struct Gap {
     pub reach: Reach,
     /// A hash of the unread content, independent of its location. `None` if two versions cannot be compared.
     pub digest: Option<u64>,
-    /// The setting whose value `digest` hashes. A change of the hash counts only between versions that both have this setting.
+    /// The name of the setting whose value `digest` hashes, if the unread part is a single setting. A changed `digest` then
+    /// counts only if the old and the new manifests both have that setting.
     pub setting: Option<String>,
-    /// The Gateway or ListenerSet that was not read, or whose class was not.
+    /// The Gateway or ListenerSet that was not read, or the Gateway whose GatewayClass was not read.
     pub parent: Option<ObjectRef>,
     /// The names of the objects that the unread part changes, and of their targets.
     pub objects: Words,
@@ -42,39 +43,41 @@ pub struct Gap {
     pub hosts: Vec<Hostname>,
 }
 
-/// What an unread part of the manifests can do to the objects that were read.
+/// How an unread part of the manifests can affect the objects that were read.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Reach {
     /// The unread part changes objects that were loaded, as a patch does.
     Changes,
     /// The unread part adds Gateways, routes or policies, as a chart does.
     Adds,
-    /// Whether the unread part concerns a Gateway is unknown, as with an encrypted file.
+    /// The unread part may or may not concern Gateways, as with an encrypted file.
     Unknown,
-    /// The unread part is the `parent` of routes, which are therefore in no routing table.
+    /// The unread part is the Gateway or ListenerSet in `Gap::parent`, so the routes that attach to it are in no routing table.
     Parent,
-    /// The unread part is the class of the Gateway in `parent`, which matters only if another version names another class.
+    /// The unread part is the GatewayClass of the Gateway in `Gap::parent`. It matters only to a comparison in which that Gateway
+    /// changes its class.
     Class,
-    /// The unread part sets what only a comparison shows, such as one more label in a selector.
+    /// The unread part changes details that matter only when two versions are compared, such as one more label in a selector.
     Details,
-    /// The files may be deployed differently from how they were read. Only an `every` test has to rule that out.
+    /// The files may be deployed differently from how they were read. That leaves only `every` tests undecided, since they are
+    /// proofs.
     Doubt,
 }
 
 /// What the result of a command is about, which decides whether an unread part of the manifests can affect it.
 #[derive(Clone, Copy)]
 pub enum Question<'a> {
-    /// The result is about the objects that were loaded.
+    /// The command reports only on the objects that were loaded, as `lint` does.
     Objects,
-    /// The result is about given requests, for this host or for any.
+    /// The command reports on single requests, which are for this host, or for any host if it is `None`.
     Requests(Option<&'a Hostname>),
-    /// The result is about all that clients can reach, as in `lint --open`.
+    /// The command lists everything that clients can reach without credentials, as `lint --open` does.
     Openings,
-    /// The result is about all possible requests, as in an `every` test.
+    /// The command proves a statement about all possible requests, as an `every` test does.
     Proof {
         /// The only host of the requests, if they have one.
         host: Option<&'a Hostname>,
-        /// Whether the requests are limited to one Gateway of the input.
+        /// Whether the statement is only about the requests to one Gateway, which was read.
         is_of_gateway: bool,
     },
 }
@@ -105,7 +108,8 @@ impl Gap {
         match (self.reach, question) {
             (Reach::Changes | Reach::Adds, Question::Requests(host))
             | (Reach::Changes, Question::Proof { host, .. }) => host.is_none_or(concerns),
-            // A ListenerSet can belong to any Gateway.
+            // An unread Gateway cannot affect a proof about another Gateway, but an unread ListenerSet may belong to that
+            // Gateway.
             (Reach::Parent, Question::Proof { is_of_gateway: true, .. }) => {
                 matches!(self.parent, Some((Kind::ListenerSet, _)))
             }
@@ -136,7 +140,8 @@ pub fn between([old, new]: [&Input; 2]) -> Vec<&Gap> {
     distinct(differing([old, new]).chain(touched).chain(parents::edited([old, new])))
 }
 
-/// Returns the unread parts that leave a replay undecided, with or without the manifests under which the log was written.
+/// Returns the unread parts of the manifests that could change the result of a replay. `old` has the manifests under which the
+/// log was written, if they are known.
 pub(crate) fn of_replay<'i>(old: Option<&'i Input>, new: &'i Input) -> Vec<&'i Gap> {
     let of_requests = old.into_iter().chain([new]).flat_map(|version| of(version, Question::Requests(None)));
     let compared = old.into_iter().flat_map(|old| differing([old, new]));

@@ -72,8 +72,9 @@ pub fn missing(objects: &ObjectSet, parent: &ParentReference, namespace: &str) -
     objects.get(kind, &key).is_none().then_some((kind, key))
 }
 
-/// Returns the Gateways and ListenerSets that neither version has, if anything below them differs, and the Gateways that move
-/// from or to an unread class. A parent that one version has was really added or removed.
+/// Returns the unread parents that leave a comparison undecided. These are the Gateways and ListenerSets that both versions lack,
+/// if the objects attached to them differ, and the unread classes of Gateways that change their class. A parent that only one
+/// version lacks is not among them: it was really added or removed.
 pub(super) fn edited([old, new]: [&Input; 2]) -> Vec<&Gap> {
     let sets = [old, new].map(|input| &input.snapshot.objects);
     let is_unknown = |(kind, key): &ObjectRef| sets.iter().all(|objects| objects.get(*kind, key).is_none());
@@ -93,7 +94,8 @@ pub(super) fn edited([old, new]: [&Input; 2]) -> Vec<&Gap> {
     gaps
 }
 
-/// Returns the objects that attach to the parents, what they use, and the policies of all of those.
+/// Returns the content of the objects that depend on `parents`: the routes and ListenerSets that attach to them, the objects that
+/// these refer to, and the policies for any of those.
 fn below(objects: &ObjectSet, parents: &BTreeSet<ObjectRef>) -> BTreeMap<ObjectRef, Value> {
     let name = |reference: &Reference| (reference.kind, reference.key.clone());
     let all = Vec::from_iter(
@@ -117,7 +119,8 @@ fn below(objects: &ObjectSet, parents: &BTreeSet<ObjectRef>) -> BTreeMap<ObjectR
     let content = |(kind, key): ObjectRef| {
         let object = objects.get(kind, &key)?;
         let (metadata, mut content) = (object.metadata(), json!(object));
-        // The listeners of the parents may select namespaces by any label.
+        // Compare only the labels that some selector reads, but all labels of a Namespace: an unread listener may select by any
+        // of them.
         let labels = metadata
             .labels
             .iter()

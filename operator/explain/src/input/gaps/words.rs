@@ -58,7 +58,8 @@ pub fn hosts(relations: &Relations) -> Words {
     all(&json!(relations.hosts))
 }
 
-/// Returns whether an object applies to others that neither name it nor are named by it.
+/// Returns whether an object can affect other objects without a reference by name in either direction, as a ReferenceGrant or a
+/// policy with selectors does.
 pub fn is_wide(kind: Kind, relations: &Relations) -> bool {
     [Kind::GatewayClass, Kind::IngressClass, Kind::Namespace, Kind::Parameters, Kind::ReferenceGrant]
         .contains(&kind)

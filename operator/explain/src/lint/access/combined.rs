@@ -17,11 +17,13 @@ enum Clash<'c> {
     LateWriter(&'c str),
     /// Other AccessPolicies would write this header for this policy's rules, but this policy replaces them.
     ReplacedWriter(&'c str),
-    /// Other AccessPolicies only audit, and so write this header after this policy's rules have read it.
+    /// Only AccessPolicies in audit mode write this header, and they run after this policy's rules have read it.
     AuditingWriter(&'c str),
-    /// Other policies write this header before this policy denies any value of it, though it may mean the client's own value.
+    /// Other AccessPolicies write this header, and this policy then denies every request that has it. The rule is probably meant
+    /// for a value that the client sends.
     DeniedWriter(&'c str),
-    /// Other AccessPolicies at the same level replace this credential. An authorization rule can be meant for either value.
+    /// The authorization service of another AccessPolicy at the same level overwrites this header, so it is unclear whether this
+    /// policy's rules are meant to read the client's value or the service's.
     ReplacedCredential(&'c str),
     /// Other AccessPolicies replace this policy's login, and identify nobody.
     LiftedLogin,
@@ -82,7 +84,8 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
     }))
 }
 
-/// Returns the policies that write a header whose value the rules of `reader` do not get.
+/// Returns the clashes over the headers that the authorization rules of the policy `reader` check, each with the name of the
+/// other policy that writes the header.
 fn of_headers<'c>(place: &Place<'c>, reader: &Guard<'c>) -> Vec<(Clash<'c>, &'c str)> {
     let mut found = Vec::new();
     let checked = || place.guards.iter().flatten().filter(|guard| guard.replaced_by.is_none());
@@ -128,7 +131,8 @@ fn share_level(place: &Place<'_>, one: &Guard<'_>, other: &Guard<'_>) -> bool {
     levels.any(|level| level.contains(one.name) && level.contains(other.name))
 }
 
-/// Returns the policy that removes a login as a side effect. A policy without any check is skipped: that must be its purpose.
+/// Returns the policy that replaces the policy `login` and so leaves the rule without any login, probably by accident. A policy
+/// without any check is not reported, since removing the login must be its purpose.
 fn of_login<'c>(place: &Place<'c>, login: &Guard<'c>) -> Option<(Clash<'c>, &'c str)> {
     let other = place.enforced().find(|guard| Some(guard.name) == login.replaced_by)?;
     let has_check = other.policy.addresses.is_some() || !other.policy.checks_only_addresses();

@@ -10,7 +10,8 @@ use postern_translate::unread::{has_own_guard, is_protected_ingress};
 
 use crate::lint::{Finding, FindingKind, Linted};
 
-/// Finds differing definitions in one folder. Other folders, and other readings of the same lines, can be for other clusters.
+/// Finds protecting objects that are defined twice, differently, in one folder. Definitions in different folders, and one
+/// definition that is read twice, are not reported: they can be meant for different clusters.
 pub(in crate::lint) fn check(linted: &Linted) -> Vec<Finding> {
     let mut findings = Vec::new();
     for copy @ Duplicate { kind, key, kept, replaced, lost } in &linted.input.duplicates {

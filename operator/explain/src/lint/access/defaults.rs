@@ -79,8 +79,8 @@ fn changed_service(linted: &Linted, gateway: &ObjectKey, plan: &Plan) -> Option<
     ))
 }
 
-/// Finds listeners that check revocation lists by default. The message must also be true without such lists, because the
-/// placeholder for an unread ConfigMap always has them.
+/// Finds listeners that check certificate revocation lists because of a default. The message is worded to be true even if the
+/// CA's ConfigMap has no such list, because the placeholder for an unread ConfigMap always has one.
 fn revocation(linted: &Linted, gateway: &ObjectKey, config: &Config) -> Option<Reliance> {
     let listeners = &linted.input.snapshot.objects.gateways.get(gateway)?.spec.listeners;
     let silent = listeners.iter().filter(|listener| {

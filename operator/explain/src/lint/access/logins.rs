@@ -93,7 +93,7 @@ fn covered_hosts<'i>(site: &Site<'i>) -> CoveredHosts<'i> {
         let Some(rule) = place.rule.filter(|_| !place.checks_only_addresses()) else { continue };
         let port = place.listener.port.number;
         for guard in place.enforced().filter(|guard| !is_converted(guard.name)) {
-            // Only an ACME server visits a solver.
+            // Skip the routes that solve ACME challenges: no browser logs in there.
             for hostname in hosts(site.config, route, listener).into_iter().filter(|_| !place.is_solver) {
                 let text = describe::hostname(hostname.as_ref());
                 let taker = site.listener(port, &text.replace('*', ANY_LABEL));
@@ -114,7 +114,8 @@ fn covered_hosts<'i>(site: &Site<'i>) -> CoveredHosts<'i> {
 }
 
 impl Start<'_> {
-    /// Follows all logins of the policy. Providers are the same for all hosts, so they are visited only `with_providers`.
+    /// Follows each login of the policy from this host, and returns the problems. Identity providers are the same for all hosts,
+    /// so their URLs are checked only if `with_providers` is set.
     fn problems(&self, with_providers: bool) -> Vec<Problem> {
         let mut problems = Vec::new();
         for (index, authentication) in self.policy.authentication.iter().enumerate() {
@@ -145,7 +146,8 @@ impl Start<'_> {
         resolve(&format!("{}://{}:{}", scheme(self.listener).as_str(), self.host, self.port()), location)
     }
 
-    /// Returns whether the policy gets a URL's requests at a Gateway. Other findings report rules that refuse all requests.
+    /// Returns whether the policy sees the requests for `url` at a Gateway. Also true if the requests end before they get that
+    /// far, as at a rule that refuses all requests, which other findings report.
     fn gets(&self, site: &Site<'_>, url: &str) -> bool {
         site.ask(url, Visitor::User, Some(self.port())).is_some_and(|landing| {
             let verdict = landing.verdict(self.name);
@@ -225,7 +227,8 @@ impl Start<'_> {
                 format!("needs credentials for AccessPolicy {}, which data planes lack", asking.policy);
             return policy.trusted_addresses.is_empty().then_some((fact, true));
         }
-        // On the way, a user can still enter a password or log in at another provider.
+        // Report a loop only if the login page is on the host that asks for the login. Otherwise the user can still get through,
+        // with a password or at another provider.
         let is_circular = host_of(&login_page(policy.login()?)) == landing.request.host;
         let fact = format!(
             "needs the login of AccessPolicy {} itself, so browsers are redirected without end",
@@ -276,14 +279,16 @@ impl Start<'_> {
                     is_telling.then(|| problem(&page, (what, is_certain && is_sure)))
                 })
             };
-            // Only the provider knows its pages. A guess is certain only if even the discovery document needs a login.
+            // Without a configured authorization endpoint, the login page is only guessed from the issuer. A problem with that
+            // page is certain only if the provider's discovery document is blocked too.
             let is_sure = !is_guessed || open(&discovery, true).is_some();
             open(&page, is_sure)
         });
         of_data_planes.into_iter().chain(of_browsers).max_by_key(|problem| problem.is_certain)
     }
 
-    /// Returns the sign-in page of the service as a browser on this host gets it, and the path at which the service is asked.
+    /// Returns the URL of the authorization service's sign-in page for a browser on this host, and the path to which the Gateway
+    /// sends its authorization requests.
     fn sign_in_page(&self) -> Option<(String, String)> {
         let value_of = |attribute: &RequestAttribute| {
             let value: String = match attribute {
@@ -337,8 +342,9 @@ impl Start<'_> {
         })
     }
 
-    /// Returns whether an application's catch-all rule takes a page that is meant for the service: one in the folder in which the
-    /// service is `asked`, or one that another rule would send there. An application may also have its own sign-in page.
+    /// Returns whether a sign-in page that is meant for the authorization service goes to the application's catch-all rule
+    /// instead. An application may have its own sign-in page, so the page counts as the service's only if its first path segment
+    /// is that of the path `asked`, or if another rule would send it to the service.
     fn is_for_service(&self, site: &Site<'_>, landing: &Landing, asked: &str) -> bool {
         let Some((rule, service)) = site.rule(&landing.run).zip(self.policy.external.as_ref()) else {
             return false;

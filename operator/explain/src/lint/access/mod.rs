@@ -137,7 +137,8 @@ fn needs_http(policy: &AccessPolicy) -> bool {
         || !AccessPolicy { authorization: None, ..policy.clone() }.checks_only_addresses()
 }
 
-/// Returns whether a policy accepts nothing but the certificates of certain Secrets, and the HTTPS listener has none of those.
+/// Returns whether a policy accepts only client certificates that were verified with the CA in a named Secret, and the HTTPS
+/// listener verifies with none of those CAs.
 fn lacks_secret(policy: &AccessPolicy, place: &Place<'_>) -> bool {
     let Protocol::Https { certificates, client_validation } = &place.listener.protocol else { return false };
     let is_other = |it: &Authentication| {
@@ -164,7 +165,7 @@ fn too_wide(Exemption { hostnames, request: exemption }: &Exemption) -> Option<(
                 let fact = "any client can send these headers or query parameters, and then skips the policy on every path";
                 return Some((fact.into(), "add a `path`, or give those clients an API key"));
             }
-            // An exemption with hostnames is meant for those whole hosts.
+            // An exemption of all paths is deliberate if it names hosts.
             if !hostnames.is_empty() {
                 return None;
             }

@@ -79,7 +79,8 @@ fn failing_open(place: &Place<'_>) -> Vec<String> {
     lenient.map(|guard| guard.name.clone()).collect()
 }
 
-/// Lists the `ownPathPrefix` paths that go to authorization services: once for a covered listener, or else for each route.
+/// Lists the paths below `ownPathPrefix`, which go to an authorization service without a login. A prefix is listed once if its
+/// policy covers the whole listener, and otherwise once for each route.
 fn own_prefixes(gateway: &ObjectKey, config: &Config, shows: &impl Fn(&str) -> bool) -> Vec<Opening> {
     let of_listeners = config
         .listeners
@@ -105,7 +106,7 @@ fn own_prefixes(gateway: &ObjectKey, config: &Config, shows: &impl Fn(&str) -> b
             let is_reached = place.rule.is_none_or(|rule| {
                 rule.matches.iter().any(|wanted| may_apply(&own, &[&Requests::from(wanted.clone())]))
             });
-            // Only earlier policies see these requests, apart from the lists of addresses.
+            // Requests below the prefix have to pass only the earlier policies, and the address lists of this policy.
             let guards = Ok(place.enforced().take(index).copied().collect());
             let earlier = Place { rule: None, guards, is_solver: false, ..place.clone() };
             let by_address = Protection::of_addresses(guard.policy);

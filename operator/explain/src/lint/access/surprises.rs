@@ -37,8 +37,8 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
     reported
 }
 
-/// Finds the rules for a wildcard or for all hosts that a client reaches by naming a host that is exempt as a whole. That is
-/// certainly a mistake if the host has lost its own route.
+/// Finds the wildcard or catch-all rules that a client reaches unchecked by sending a host that the policy exempts entirely. The
+/// returned flag is true if that is certainly a mistake, because the route that was meant for the host does not get it.
 fn exempt_wider_routes(linted: &Linted, name: &str, policy: &AccessPolicy) -> Option<(Surprise, bool)> {
     let whole = policy.exempt.iter().filter(|exemption| exemption.request == RouteMatch::default());
     let (mut reached, mut hosts) = (BTreeSet::new(), BTreeSet::new());
@@ -96,7 +96,7 @@ fn lost_route(linted: &Linted, host: &str) -> Option<String> {
     if named.any(|name| name.to_string() == host) {
         return None;
     }
-    // `id1` and `id2` are two hosts, and a wildcard is no misspelled label.
+    // Names that differ in digits or a wildcard, such as `id1` and `id2`, are different hosts and not misspellings.
     let marks = |name: &str| String::from_iter(name.matches(|sign: char| sign.is_numeric() || sign == '*'));
     let is_meant = |name: &String| is_within(1, name, host) && marks(name) == marks(host);
     let route = linted.input.snapshot.objects.routes().find(|route| route.hostnames.iter().any(is_meant))?;
@@ -122,7 +122,7 @@ fn overruled_denial(policy: &AccessPolicy) -> Option<Surprise> {
     let compile = |list: AddressList| {
         Checks::new(&AccessPolicy { addresses: Some(list), ..AccessPolicy::default() }).ok()
     };
-    // Denying all addresses can only mean "all others".
+    // Ignore a denied `0.0.0.0/0` or `::/0`: next to an `allow` list, it can only mean "all other addresses".
     let deny = Vec::from_iter(list.deny.iter().filter(|network| !network.ends_with("/0")).cloned());
     let (whole, denials) = (compile(list.clone())?, compile(AddressList { allow: None, deny })?);
     let overruling = first_few(list.allow.as_ref()?.iter().filter(|network| {

@@ -20,7 +20,8 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
                 format!("without `audiences`, every token of {issuer} that has the claim `aud` is refused");
             let hint =
                 "set `audiences` to the value of `aud` in this application's tokens, unless they have none";
-            // Users sign their own tokens as they like, and the access tokens of Cognito have only `client_id`.
+            // Tokens may rightly lack `aud` if the user signs them with own keys, or if a rule checks `client_id`, as for the
+            // access tokens of Cognito. The finding is then only a warning.
             let has_own_keys = jwt.keys.as_ref().is_some_and(|keys| keys.secret_ref.is_some());
             let may_lack_claim = has_own_keys || requires(&["client_id"]);
             problems.push((

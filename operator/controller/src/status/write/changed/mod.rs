@@ -30,7 +30,8 @@ impl StatusWriter {
         names
             .extend(self.changed_shadows(&desired).into_iter().map(|name| (Kind::from(name.kind), name.key)));
         names.extend(ingresses::changed(&last, &desired));
-        // Gateways go before the routes of the same state, but not before routes that are already queued.
+        // Queue Gateways and ListenerSets before the routes that changed with them. Routes that are already queued keep their
+        // place.
         names.sort_by_key(|(kind, _)| !matches!(*kind, Kind::Gateway | Kind::ListenerSet));
         for name in &names {
             self.again.remove(name);
@@ -41,7 +42,8 @@ impl StatusWriter {
         }
         self.wake_at = self.again.values().copied().min();
         self.counted_at.retain(|_, at| at.elapsed() < COUNT_INTERVAL);
-        // The watch may show a write before its response comes, and never shows one to an object that was deleted at once.
+        // Forget the writes that the watch has caught up with, which can happen before their responses arrive. Also forget those
+        // to deleted objects, which the watch may never show.
         self.in_flight.retain(|(kind, key), written| {
             let watched = desired.cluster.objects.get(*kind, key);
             watched.is_some_and(|object| written.is_newer_than(object.metadata()))
@@ -72,7 +74,8 @@ fn listener_sets<'a>(
     let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses.listener_sets);
     let mut keys = Vec::from_iter(last.cluster.objects.listener_sets.changed_keys(&objects.listener_sets));
     keys.extend(last.translation.statuses.listener_sets.changed_keys(statuses));
-    // A ListenerSet without a desired status may need our conditions reset, depending on whether its Gateway exists.
+    // When a Gateway is created or deleted, check the ListenerSets without a desired status too: our conditions on them have to
+    // be reset if their Gateway is gone.
     if last.cluster.objects.gateways.changes(&objects.gateways).any(|it| it.old.is_none() || it.new.is_none())
     {
         keys.extend(objects.listener_sets.keys().filter(|key| !statuses.contains_key(*key)));

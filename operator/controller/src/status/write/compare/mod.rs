@@ -96,7 +96,8 @@ impl StatusWriter {
         let ingress = desired.cluster.objects.ingresses.get(key)?;
         let outcome = desired.translation.statuses.ingresses.get(key)?;
         let (metadata, status) = (&ingress.metadata, ingress.status.as_ref());
-        // The addresses of another controller are replaced, and never just removed.
+        // If we have no address for the Ingress, clear only a status that we wrote: another controller's addresses are
+        // overwritten only with our own.
         let is_ours = outcome.status != IngressStatus::default() || is_written_by_us(metadata);
         if !is_ours || outcome.keeps_status {
             return None;
@@ -121,7 +122,8 @@ impl StatusWriter {
     fn descendant(&mut self, desired: &DesiredState, kind: Kind, key: &ObjectKey) -> Option<StatusUpdate> {
         let AnyDescendant { kind, key, metadata, status, .. } =
             desired.cluster.objects.descendant(kind, key)?;
-        // A held-back edit of a policy is enforced as a copy, under a name that the cluster does not have.
+        // Skip an internal copy of a policy, such as the one that enforces a held-back edit. The cluster has no object with its
+        // name.
         if metadata.uid.is_none() && metadata.resource_version.is_none() {
             return None;
         }
@@ -160,7 +162,7 @@ impl StatusWriter {
         let written = self.in_flight.get(&name);
         let written = written.filter(|written| written.is_newer_than(metadata)).cloned();
         if written.is_none() {
-            // The watch has returned our last write, or something newer.
+            // The watch has caught up with our last write, so that write need not be remembered.
             self.in_flight.remove(&name);
         }
         let present = match &written {

@@ -9,7 +9,8 @@ use postern_translate::{SHADOWED, shadows};
 use super::StatusWriter;
 
 impl StatusWriter {
-    /// Adds `postern.dev/Shadowed`. A new leader keeps the present one until it has seen all routes, so restarts write nothing.
+    /// Adds the condition `postern.dev/Shadowed` to the `wanted` status of a route. Until a new leader has analyzed all routes,
+    /// it copies the condition from the `present` status, so that a restart causes no writes.
     pub(super) fn with_shadows(
         &self,
         name: &RouteName,
