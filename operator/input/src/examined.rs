@@ -1,4 +1,4 @@
-//! Tells whether a command had anything to examine, so that "nothing found" is never said about nothing.
+//! Detects input that has nothing for a command to examine, such as no Gateway, so that the command does not report success.
 
 use std::collections::BTreeSet;
 
@@ -30,7 +30,7 @@ pub struct Unexamined {
 }
 
 impl Unexamined {
-    /// Returns the reason as an error, whatever else is wrong with the input.
+    /// Returns the reason as an error. Unlike `outcome`, it does so even if the input has invalid objects.
     pub fn into_failure(self) -> Failure {
         Failure::Unreadable(self.message)
     }
@@ -48,7 +48,7 @@ impl Unexamined {
     }
 }
 
-/// Returns why there is nothing to examine in a namespace, or in all of them.
+/// Returns why the input lacks what a command `needs`, in `namespace` or else in all namespaces. `None` if it lacks nothing.
 pub fn unexamined(input: &Input, needs: Needs, namespace: Option<&str>) -> Option<Unexamined> {
     let (objects, statuses) = (&input.snapshot.objects, &input.translation.statuses);
     let names = objects.names();
@@ -113,7 +113,8 @@ pub fn unexamined(input: &Input, needs: Needs, namespace: Option<&str>) -> Optio
     Some(Unexamined { message, is_explained: classes.is_empty() })
 }
 
-/// Returns the outcome of a command that lists objects. An empty list is a true statement about a cluster, as with `kubectl get`.
+/// Returns the outcome of a command that lists objects. Having nothing to list is a failure for files, but not for a cluster,
+/// where an empty list is a valid result, as with `kubectl get`.
 pub fn conclude(
     input: &Input,
     unexamined: Option<Unexamined>,

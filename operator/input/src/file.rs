@@ -30,7 +30,7 @@ impl Total {
         Self(if is_unlimited { u64::MAX } else { MAX_TOTAL_BYTES })
     }
 
-    /// Counts bytes, and returns whether they are within the limit.
+    /// Subtracts bytes from what may still be read. Returns false, and subtracts nothing, if they would exceed the limit.
     pub(super) fn admits(&mut self, bytes: usize) -> bool {
         self.0.checked_sub(bytes as u64).map(|left| self.0 = left).is_some()
     }

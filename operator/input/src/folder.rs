@@ -80,11 +80,11 @@ pub fn is_manifest(path: &Path) -> bool {
 /// How strongly a word of the command line looks like manifests whose `-f` was forgotten, from the weakest sign to the strongest.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Forgotten {
-    /// Nothing suggests that the word names manifests.
+    /// Nothing suggests that the argument names manifests.
     No,
-    /// The word ends like a manifest, but there is no such file.
+    /// The argument ends like a manifest's name, as in `.yaml`, but there is no such file.
     Name,
-    /// A file or folder has this name, which an object or a method can have as well.
+    /// A file or folder has this name, but the argument could just as well be the name of an object or an HTTP method.
     Path,
     /// The word is the path of a manifest file.
     Manifest,

@@ -11,15 +11,16 @@ use serde_json::Value;
 use super::file::{InputFile, io_message, read_regular};
 use super::program;
 
-/// The suffix after the folder in the file name under which messages show the output of Kustomize.
+/// The suffix with which messages name the output of Kustomize after its folder, as in `overlays/prod (built)`.
 pub const BUILT: &str = " (built)";
 /// The programs that are tried, in order, each with its command.
 const BUILDERS: [[&str; 2]; 2] = [["kustomize", "build"], ["kubectl", "kustomize"]];
 /// The names that a kustomization can have.
 const FILE_NAMES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
-/// The most paths that are followed for one kustomization.
+/// The most paths that `inputs` collects for one kustomization.
 const MAX_INPUTS: usize = 10_000;
-/// Fields whose strings are not paths. Such a string could match the name of a log file that is always open for writing.
+/// The fields of a kustomization whose strings are not paths. Taken for a path, such a string could match a log file that is
+/// always open for writing, which would then count as an input that is still being written.
 const TEXT_FIELDS: [&str; 8] =
     ["annotations", "commonAnnotations", "commonLabels", "images", "labels", "literals", "name", "namespace"];
 /// The error message for a machine that has no program to build kustomizations.
@@ -87,7 +88,7 @@ pub fn inputs(folder: &Path) -> Inputs {
                 }
             }
         }
-        // A path that is not a file may later become a base with a kustomization of its own.
+        // The path may be, or may later become, a folder with a kustomization, so the possible names of that file are inputs too.
         if !path.is_file() {
             paths.extend(files);
         }

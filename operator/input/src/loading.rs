@@ -41,7 +41,7 @@ fn texts(files: &Files) -> Result<(Texts, bool), Failure> {
     Ok((Texts::new(&arguments, sources), is_incomplete))
 }
 
-/// Loads versions of manifests for analysis. See [`repository::analyze`].
+/// Loads one or several versions of manifests for a command that examines them without serving. See [`repository::analyze`].
 pub fn analyze(versions: &[Texts], options: &Options, namespace: &str) -> Result<Vec<Reading>, Failure> {
     let mut readings = repository::analyze(versions, options, namespace, |loaded| {
         let mut loaded = loaded.clone();
@@ -50,7 +50,7 @@ pub fn analyze(versions: &[Texts], options: &Options, namespace: &str) -> Result
             postern_translate::translate(&snapshot(loaded, Observed::Assumed));
         notes.iter().count() + conditions::findings(&statuses).len()
     })?;
-    // `serve` has neither `--root` nor `--render`, so either option means that the files are deployed by other means.
+    // With `--root` or `--render`, which `serve` refuses, the files are not meant for `serve`, so they are not compared with it.
     if options.compares_with_serve && options.root.is_empty() && !options.render {
         readings
             .iter_mut()
@@ -86,7 +86,8 @@ fn refuse_bare_revision(versions: &[&Files]) -> Result<(), Failure> {
     Err(Failure::Unreadable(message.hint(format!("to read from that Git revision, write `{name}:{other}`"))))
 }
 
-/// Reads versions of manifests that have the same options, each with whether it is incomplete.
+/// Reads several versions of manifests with the same options. The `bool` of a version is whether a file of it could not be
+/// read or rendered.
 fn read_versions(versions: &[&Files], namespace: &str) -> Result<Vec<(Reading, bool)>, Failure> {
     refuse_bare_revision(versions)?;
     let (texts, incomplete): (Vec<_>, Vec<_>) =
@@ -125,7 +126,7 @@ pub fn sources(files: &Files) -> Result<Sources, Failure> {
 pub struct Sources {
     /// The texts, each with the namespace and the variables that it is deployed with.
     pub placed: Vec<Placed>,
-    /// The objects of files, whose streams cannot be read a second time. `None` for a cluster.
+    /// The objects that were loaded from the files, kept because standard input cannot be read twice. `None` for a cluster.
     pub loaded: Option<Loaded>,
     /// Whether a file or a kind could not be read.
     pub is_incomplete: bool,
@@ -144,7 +145,7 @@ pub struct Unread {
 }
 
 impl Unread {
-    /// Records what was left out in the `input` that was made from the same files.
+    /// Marks `input`, which was translated from the same files, with what could not be read or applied of them.
     pub fn add_to(self, mut input: Input) -> Input {
         input.is_incomplete |= self.is_incomplete;
         if self.gaps.iter().any(|gap| gap.changes_pods) {
@@ -188,7 +189,8 @@ pub fn translate(loaded: Loaded, options: &Options) -> Input {
     input
 }
 
-/// Works like [`translate`] with a translator that may know an earlier version, and returns the messages instead of printing.
+/// Works like [`translate`], but reuses what `translator` has cached from an earlier version of the objects, and returns the
+/// messages instead of printing them.
 pub fn translate_with(
     translator: &mut Translator,
     mut loaded: Loaded,
@@ -251,7 +253,8 @@ pub fn translate_with(
     (input, lines)
 }
 
-/// Makes a snapshot in which a Gateway is ours unless its class names another controller: files can leave classes out.
+/// Prepares the objects of files for translation. Files often leave GatewayClasses out, so a Gateway counts as Postern's unless
+/// its class is there and names another controller.
 pub fn snapshot(loaded: Loaded, observed: Observed) -> Snapshot {
     let settings = Settings { claim: Claim::OurAndMissingClasses, ..Settings::default() };
     let mut objects = loaded.objects;

@@ -12,7 +12,8 @@ use postern_translate::unread::Effect;
 /// How many similar lines are printed one by one.
 const FEW: usize = 3;
 
-/// Says why `serve` refuses files that have an error at this position, in a document that may protect requests.
+/// Says why `serve` refuses all files: the invalid document at `place` may be a policy, and which requests it
+/// protects is unknown.
 pub fn unknown_scope(place: &Origin) -> String {
     format!("the document with the error at {place} may protect requests, and its scope cannot be read")
 }
@@ -53,7 +54,8 @@ pub fn without_effects(loaded: &Loaded, shows_ignored: bool) -> Vec<Notice> {
         )),
         all => warnings.extend(all.iter().map(ToString::to_string)),
     }
-    // Ignored routing objects change what a Gateway does with other controllers, so a summary must not hide them.
+    // Ignored Ingresses and objects of the Gateway API or Postern are listed one by one, never only counted: another controller
+    // would apply them, so the user may expect them to have an effect.
     let is_routing = |it: &&Ignored| {
         let group = it.api_version.split('/').next().unwrap_or_default();
         it.kind == Kind::Ingress || [GROUP, X_GROUP, OWN_GROUP].contains(&group)

@@ -48,14 +48,15 @@ impl Origin {
         }
     }
 
-    /// Works like [`Self::load_all`], and notes where `serve` would read the files differently, since users rely on the check.
+    /// Works like [`Self::load_all`], and also warns if `serve` would read the files differently, since users run `lint` and
+    /// `test` to learn what `serve` will do.
     pub fn load_to_check(&self, connection: Option<&Connection>) -> Result<Input, Failure> {
         let mut files = self.files.clone();
         files.options.compares_with_serve = true;
         if connection.is_some() { self.load_all(connection) } else { super::load(&files) }
     }
 
-    /// Works like [`Self::load_all`], with other options for Ingresses.
+    /// Works like [`Self::load_all`], but with `ingresses` in place of the command line's options for Ingresses.
     pub fn load_served(&self, ingresses: IngressOptions) -> Result<Input, Failure> {
         if let Some(mut connection) = self.connect()? {
             connection.ingresses = ingresses.for_cluster();
@@ -79,7 +80,8 @@ impl Origin {
     }
 
     fn sources_of(&self, files: &Files, kinds: &[(ApiResource, &str)]) -> Result<Sources, Failure> {
-        // `--ingress-drop-in` is allowed, because `from-ingress --controller` prints the chart values for that mode.
+        // The commands that convert refuse `--ingress`, except as `--ingress-drop-in`: `from-ingress --controller` prints the
+        // chart values for that mode.
         if self.files.options.ingresses.ingress && !self.files.options.ingresses.is_drop_in() {
             let message = Message::new("--ingress does not apply to a conversion");
             return Err(Failure::Usage(
@@ -101,7 +103,7 @@ impl Origin {
 
     /// Connects to the cluster, unless the objects are in files.
     pub fn connect(&self) -> Result<Option<Connection>, Failure> {
-        // The plugin of kubectl needs no option to read a cluster.
+        // Run as `kubectl postern`, a command reads the cluster if no files are given, even without `--cluster`.
         let is_live = self.cluster || self.files.is_empty();
         if is_live {
             self.files.options.refuse_for_cluster(false)?;
@@ -134,7 +136,7 @@ impl Origin {
         input
     }
 
-    /// Returns whether objects of this namespace are shown; it is empty for those that have none.
+    /// Returns whether `--namespace` selects the objects of `namespace`, which is empty for cluster-scoped objects.
     pub fn shows(&self, namespace: &str) -> bool {
         self.namespace.as_deref().is_none_or(|only| namespace == only)
     }

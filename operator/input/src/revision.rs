@@ -26,7 +26,8 @@ pub fn read(revision: &str, path: &str, options: &Options) -> Result<Vec<InputFi
             continue;
         }
         let is_read = below.as_os_str().is_empty() || is_manifest(below);
-        // The modes of ordinary files are 100644 and 100755. A link to a file, such as a README, hides no folder.
+        // Git's modes for ordinary files begin with 100. A link is refused if it is named like a manifest or may lead to a folder
+        // with manifests. A link to another file, such as a README, is harmless.
         if !mode.starts_with("100") && (is_read || !whole.is_file()) {
             return Err(cannot(format!(
                 "`{name}` is a link or a submodule: compare with a `git worktree` instead"

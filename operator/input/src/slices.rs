@@ -1,4 +1,4 @@
-//! Matches EndpointSlices to Services and ServiceImports, and to XBackends by the Services that find their pods.
+//! Matches EndpointSlices to Services, ServiceImports and XBackends. An XBackend that selects pods has a generated Service.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;

@@ -120,7 +120,8 @@ impl Files {
             argument.files.iter().try_for_each(|file| total.add(file)).map_err(unreadable)?;
             Ok(argument)
         };
-        // The last definition of an object counts, and a build has to win over the unpatched files that it was made from.
+        // The last definition of an object wins. So a `-k` folder inside an `-f` folder is read last, and the output of Kustomize
+        // overrides the unpatched files that it was built from.
         let is_in_folder =
             |path: &&PathBuf| self.filename.iter().any(|folder| location(path).starts_with(location(folder)));
         let (inner, outer): (Vec<_>, Vec<_>) = self.kustomize.iter().partition(is_in_folder);

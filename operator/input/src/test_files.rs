@@ -28,7 +28,8 @@ pub fn skip(path: &Path, mut files: Vec<InputFile>) -> Result<Vec<InputFile>, St
 }
 
 fn is_list_of_tests(text: &str) -> bool {
-    // A cheap check comes first: every reload tests every file, and the parser would read the whole text to describe its error.
+    // A text that starts like a mapping is no list, and is not parsed. This saves time: every reload checks every file, and the
+    // parser would read the whole text to describe its error.
     let first =
         text.lines().map(str::trim).find(|line| !matches!(*line, "" | "---") && !line.starts_with('#'));
     if first.is_some_and(|line| line.starts_with(|start: char| start.is_ascii_alphabetic() || start == '{')) {

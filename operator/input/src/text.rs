@@ -3,7 +3,7 @@
 use std::io;
 
 const BOM: char = '\u{feff}';
-/// Why a file of git-crypt cannot be read.
+/// The error message for a file that git-crypt has encrypted.
 pub const ENCRYPTED: &str = "encrypted with git-crypt: run `git-crypt unlock`";
 
 /// Decodes UTF-8, or UTF-16 with a byte order mark. Invalid bytes become U+FFFD, so that Latin-1 in a comment does no harm.

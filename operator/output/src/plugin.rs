@@ -16,7 +16,7 @@ pub fn program() -> &'static str {
     if is_called() { "kubectl postern" } else { "postern" }
 }
 
-/// Names the program `kubectl postern` in its help, and lets commands read a cluster without `--cluster`.
+/// Adapts the command line to running as a kubectl plugin: the help says `kubectl postern`, and `--cluster` is not required.
 pub fn adapt(command: Command) -> Command {
     adapt_examples(command).bin_name("kubectl postern").mut_subcommands(|command| {
         let command = adapt_examples(command);

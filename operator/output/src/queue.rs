@@ -15,7 +15,7 @@ const MAX_QUEUED: usize = 4 << 20;
 const PATIENCE: Duration = Duration::from_millis(250);
 /// The longest wait for a reader that is only slow.
 const LONGEST_FLUSH: Duration = Duration::from_secs(1);
-/// The longest wait for the reader of a fatal error.
+/// The longest wait, before the process exits, for the last error message to be read from standard error.
 const LAST_WAIT: Duration = Duration::from_secs(5);
 
 static STDOUT: Queue = Queue::new();

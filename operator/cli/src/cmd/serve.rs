@@ -122,7 +122,7 @@ pub struct Args {
 
 /// Serves until SIGTERM or SIGINT.
 pub fn run(args: Args) -> Result<Verdict, Failure> {
-    // Reading a repository leaves out its patches, which may be what protects a route.
+    // `--root` follows kustomizations without applying their patches, and a patch may be what protects a route.
     if !args.files.options.root.is_empty() {
         let hint = "build the kustomization with -k DIR, which applies its patches, too";
         return Err(Failure::Usage(Message::new("--root is for analysis, and cannot be served").hint(hint)));
@@ -184,7 +184,8 @@ async fn serve(mut args: Args) -> Result<Verdict, Failure> {
     let save = |reloader: &mut Reloader| state.as_ref().is_some_and(|folder| reloader.save(folder));
     let mut is_unsaved = save(&mut reloader);
     let mut is_ready = !first.fails_everywhere;
-    // Without `--ui`, this drops the objects of the first load, which would otherwise take memory until the process ends.
+    // `zip` consumes `first` even without `--ui`. The objects of the first load would otherwise take memory until
+    // the process ends.
     let page = match prepared.zip(Some(first)) {
         Some((prepared, Reloaded { served, .. })) => {
             let (page, url) = prepared.start(args.ui_port.unwrap_or(0), served, gateways.clone()).await?;
@@ -226,7 +227,7 @@ async fn serve(mut args: Args) -> Result<Verdict, Failure> {
         }
     }
     save(&mut reloader);
-    // The next process may need the `--state` folder while this one drains.
+    // The `--state` folder is released now, because a new `serve` process may need it while this one finishes its open requests.
     drop((reloader.acme.take(), state));
     systemd::notify("STOPPING=1");
     postern_output::stderr("shutting down: waiting for open requests; a second signal aborts them");
@@ -288,7 +289,8 @@ fn addresses(binds: Vec<Bind>, is_production: bool) -> Result<Addresses, Failure
     Ok(addresses)
 }
 
-/// Fails if the first load serves too little to go on. A supervisor must not see success while a site is down.
+/// Fails if `serve` should exit after its first load, for example because no port could be opened. A supervisor such as systemd
+/// must not see a successful start while a site is down.
 fn require_service(
     Reloaded { served, open, failed, without_address, fails_everywhere, .. }: &Reloaded,
     is_production: bool,
@@ -296,7 +298,8 @@ fn require_service(
     let mut invalid = served.input.snapshot.objects.invalid.keys();
     let lacks_listeners =
         *open == 0 || invalid.any(|(kind, _)| [Kind::Gateway, Kind::ListenerSet].contains(kind));
-    // A missing IP address, such as that of a VPN, closes only the Gateway that uses it.
+    // A port whose IP address is not on this machine, such as that of a VPN that is down, does not stop the start if other ports
+    // are open. Only the Gateway with that address is not served.
     if is_production && *open == 0 && *without_address > 0 {
         Err(Message::new("no port could be opened").hint("fix the problems above"))
     } else if is_production && failed > without_address {

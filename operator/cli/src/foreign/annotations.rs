@@ -7,7 +7,8 @@ use postern_input::Input;
 use super::Finding;
 use super::served::Served;
 
-/// Returns one finding for each annotation. Translation handles those that restrict access, and reports them in conditions.
+/// Returns a finding for each annotation of another implementation on an object that Postern serves. Annotations that restrict
+/// access are left out, because translation reports them in conditions.
 pub fn check(input: &Input, served: &Served) -> Vec<Finding> {
     let mut findings = Vec::new();
     for target in &served.objects {

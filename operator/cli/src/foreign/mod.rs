@@ -38,7 +38,7 @@ pub struct Finding {
 }
 
 impl Finding {
-    /// Returns whether an object that the setting affects is in a namespace that is shown.
+    /// Returns whether the setting affects an object in a namespace that `shows` accepts.
     pub fn is_in(&self, shows: impl Fn(&str) -> bool) -> bool {
         self.served.iter().any(|target| shows(&target.key.namespace))
     }
@@ -77,8 +77,8 @@ pub fn load(connection: Option<&Connection>, input: &Input, namespace: Option<&s
     Report { findings, unread: reading.unread }
 }
 
-/// Returns the findings of [`load`], and those about filters and about policies whose targets are missing from the files, as
-/// `lint` reports them. `shows` selects them by namespace.
+/// Returns what `lint` reports about the settings of other implementations: the `loaded` findings of [`load`], their filters in
+/// routes, and their policies whose targets are missing from the files. `shows` selects findings by namespace.
 pub fn for_lint(input: &Input, loaded: Vec<Finding>, shows: impl Fn(&str) -> bool) -> Vec<lint::Finding> {
     let convert = |finding| {
         let Finding { origin, object, path, fact, hint, .. } = finding;

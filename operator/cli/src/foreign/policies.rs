@@ -20,8 +20,9 @@ pub fn is_read(group: &str, kind: &str) -> bool {
         && !postern_convert::foreign::kinds::is_watched(group, kind)
 }
 
-/// Returns one finding for each policy that is neither replaced nor ignored, unless translation refuses the requests of its
-/// targets. The `unwatched` policies are not among the objects that were translated.
+/// Returns a finding for each policy of another implementation that Postern does not apply to an object that it serves. A policy
+/// is left out if it has a replacement, is marked as ignored, or already makes Postern refuse the requests of its targets.
+/// `unwatched` has further policies from the cluster, of kinds that the operator does not read.
 pub fn check(unwatched: &[Foreign], input: &Input, served: &Served) -> Vec<Finding> {
     let objects = &input.snapshot.objects;
     let all = objects.foreign.values().map(|it| &**it).chain(unwatched);

@@ -40,8 +40,8 @@ impl Served {
         self.objects.is_empty()
     }
 
-    /// Returns the served objects that a setting on `target` would affect: the target itself, or else the routes that the target
-    /// shares with a Gateway of Postern.
+    /// Returns the objects that Postern serves and that a setting on `target` is meant for. That is `target` itself if Postern
+    /// serves it. For another controller's Gateway, it is the routes that are attached both there and to a Gateway of Postern.
     pub fn without(&self, target: &Target, input: &Input) -> Vec<Target> {
         if target.kind == Kind::GatewayClass {
             let gateways = input.snapshot.objects.gateways.iter();

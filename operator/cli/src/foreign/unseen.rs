@@ -1,4 +1,5 @@
-//! Access policies of other implementations whose targets are not in the files, so that no condition names them.
+//! Finds the access policies of other implementations whose targets are missing from the files. No status condition warns that
+//! Postern does not apply such a policy, since the target that would have the condition is missing.
 
 use std::collections::BTreeSet;
 
@@ -12,10 +13,11 @@ use postern_translate::manifest::{Foreign, TARGET_FIELDS};
 use super::policies::replacement;
 use super::served::{Served, list};
 
-/// Returns a finding for each access policy with a target outside the files, unless it is reported for a target of Postern.
+/// Returns a finding for each access policy of another implementation whose target is missing from the files. A policy that also
+/// affects an object that Postern serves is left out, because it is already reported for that object.
 pub fn check(input: &Input) -> Vec<lint::Finding> {
     let objects = &input.snapshot.objects;
-    // If all Gateways belong to other controllers, `lint` fails because it has examined nothing, and says how to adopt them.
+    // If all Gateways belong to other controllers, nothing is reported here: `lint` already fails, and suggests `--adopt-class`.
     let is_of_others = input.translation.statuses.gateways.is_empty() && !objects.gateways.is_empty();
     if objects.foreign.is_empty() || input.is_live() || is_of_others {
         return Vec::new();
@@ -49,7 +51,8 @@ pub fn check(input: &Input) -> Vec<lint::Finding> {
     objects.foreign.values().map(|it| &**it).filter(is_unreported).filter_map(finding).collect()
 }
 
-/// Names what is missing to tell whether Postern serves a target of the policy.
+/// Names what the input lacks, such as the policy's target or that target's Gateway, so that it is unknown whether Postern serves
+/// the target. Returns `None` if nothing is missing.
 fn unseen(policy: &Foreign, input: &Input, index: &Index<'_>) -> Option<String> {
     let is_missing = |target: &Target| index.objects.get(target.kind, &target.key).is_none();
     let targets = policies::named_targets(policy, index);

@@ -117,7 +117,7 @@ impl<'a> Lines<'a> {
     }
 }
 
-/// Returns whether parameters have turned off the access log.
+/// Returns whether the access log of a data plane pod is turned off, which PosternParameters can do.
 fn is_silent(pod: &Pod) -> bool {
     let containers = pod.spec.iter().flat_map(|spec| &spec.containers);
     containers

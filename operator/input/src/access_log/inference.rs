@@ -28,7 +28,7 @@ pub struct Inferred {
 #[derive(Default)]
 pub struct Inference {
     config: Arc<Config>,
-    /// The routes that fit a backend and a host. The action of a rule says whether it has that backend.
+    /// A cache of route tables by logged backend and host. The `bool` of a rule says whether the rule has that backend.
     tables: BTreeMap<[Option<String>; 2], RouteTable<bool>>,
 }
 
@@ -61,7 +61,8 @@ impl Inference {
                 found.extend(possible(listener, &host, record).into_iter().map(|rule| (rule, host.clone())));
             }
         }
-        // A rule that redirects to HTTPS logs the same backend as the rule that it leads to, so the response tells them apart.
+        // An Ingress path's redirect to HTTPS and its forwarding rule log the same backend name. They are told apart by whether
+        // an endpoint or the cache responded, and otherwise by the logged status.
         let own_status = |rule: &Rule<bool>| describe::answer(rule.rule()).and_then(|answer| answer.status);
         if record.endpoint.value().is_some() || record.is_cached {
             found.retain(|(rule, _)| own_status(rule).is_none());

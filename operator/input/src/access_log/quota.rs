@@ -1,4 +1,5 @@
-//! Limits how many log lines are read, and estimates how many a pause skips. Lines arrive in batches, so their timestamps count.
+//! Limits how many log lines are read in a second, and estimates how many are missed while reading pauses. The rate is measured
+//! by the timestamps in the lines, because the lines arrive in batches.
 
 use std::time::Duration;
 
@@ -20,7 +21,8 @@ impl Quota {
         Self { limit: u64::from(rate) * PERIOD.as_secs(), since: Timestamp::UNIX_EPOCH, count: 0 }
     }
 
-    /// Counts a line. If it exceeds the quota, returns how many lines the next period will have at the current rate.
+    /// Counts a line. If the quota is exceeded, reading should pause for `PERIOD`, and the result estimates the
+    /// lines missed then.
     pub fn spend(&mut self, line: &str) -> Option<u64> {
         let written = line.strip_prefix(r#"{"time":""#).and_then(|rest| rest.split('"').next()?.parse().ok());
         let time = written.unwrap_or_else(Timestamp::now);

@@ -14,8 +14,8 @@ use postern_translate::{Part, SHADOWED, Statuses};
 use super::stamp;
 use super::{Finding, subject, summary};
 
-/// The conditions that cannot be computed from the objects, since they depend on data planes, networks or the operator's release.
-/// The route that shadows another may be in a namespace that the user cannot read.
+/// The condition types that are copied from the cluster instead of computed. Most depend on data planes, networks or the
+/// operator's release. `SHADOWED` depends on other routes, which may be in a namespace that the user cannot read.
 const OBSERVED: [&str; 5] = ["AddressesAssigned", "Programmed", "SupportedVersion", SHADOWED, WAITING];
 
 /// Reads the addresses and the served generations of Gateways from their statuses. The `supplied` Gateways, which the command has
@@ -50,7 +50,8 @@ pub fn ours(snapshot: &Snapshot) -> Statuses {
     reported
 }
 
-/// Completes the computed statuses with the conditions that only the cluster knows, and returns a finding for each mismatch.
+/// Adds the conditions that only the cluster knows to `wanted`, the statuses that the command has computed. Returns a finding for
+/// each status in the cluster that is outdated or differs from the computed one.
 pub fn compare(wanted: &mut Statuses, snapshot: &Snapshot) -> Vec<Finding> {
     let reported = ours(snapshot);
     stamp::pair(wanted, &reported, &mut complete);
@@ -69,12 +70,12 @@ pub fn compare(wanted: &mut Statuses, snapshot: &Snapshot) -> Vec<Finding> {
     differences.collect()
 }
 
-/// Copies the `reported` conditions that only the cluster can observe, and those that agree with the computed ones, for their
-/// messages. Conditions of an earlier generation are left out.
+/// Copies conditions from the cluster (`reported`) into the computed ones (`wanted`): those that cannot be computed, and those
+/// that agree anyway, so that the cluster's message is shown. Conditions of another generation of the object are left out.
 fn complete(wanted: &mut Vec<Condition>, reported: &[Condition]) {
     let generation = wanted.first().and_then(|condition| condition.observed_generation);
     for said in reported.iter().filter(|said| said.observed_generation == generation) {
-        // Commands read no certificates, nor the Secrets whose loss breaks a policy.
+        // Commands read no Secrets from a cluster, so they cannot detect overlapping certificates or a policy's missing Secret.
         let is_observed = OBSERVED.contains(&said.kind.as_str())
             || ["InvalidPolicy", "OverlappingCertificates"].contains(&said.reason.as_str());
         match wanted.iter_mut().find(|condition| condition.kind == said.kind) {

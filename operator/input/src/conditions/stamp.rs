@@ -98,8 +98,8 @@ fn pair_entries<E: StatusEntry>(new: &mut [E], old: &[E], change: Change<'_>) {
     }
 }
 
-/// Makes a `List` of all objects with their statuses, Services and the like aside. `wanted` selects by namespace, which is empty
-/// for a GatewayClass.
+/// Makes a Kubernetes `List` of the objects that Postern gives a status, such as Gateways, routes and policies, with their
+/// statuses. `wanted` selects by namespace, which is empty for a GatewayClass.
 pub fn list(
     objects: &ObjectSet,
     controller: &str,

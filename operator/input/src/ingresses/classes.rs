@@ -12,7 +12,8 @@ use postern_translate::snapshot::{Annotations, Settings};
 use super::doubts::Doubts;
 use super::{IngressOptions, supply};
 
-/// Gives a class of ours to each Ingress whose class is missing or is that of ingress-nginx. Returns the Gateways that Ingresses need.
+/// Adds an IngressClass of Postern for each Ingress whose class is missing or belongs to ingress-nginx. Returns the Gateways that
+/// the classes of all Ingresses name, whether or not they exist.
 pub(super) fn complete(
     options: &IngressOptions,
     settings: &mut Settings,
@@ -28,7 +29,7 @@ pub(super) fn complete(
         chosen.or(counterparts.first().cloned()).unwrap_or_else(|| ObjectKey::new("default", "ingress"));
     let mut needed =
         drop_in.map(|settings| adopt(options, settings, &common, doubts, objects)).unwrap_or_default();
-    // Options that name the Gateway of a class mirror an operator's flags, and an operator adds no IngressClass.
+    // With `--ingress-class NAME,gateway=...`, the command predicts an operator with the same flags, which adds no IngressClass.
     let is_exact =
         options.given().is_some_and(|given| given.classes.values().any(|class| class.gateway.is_some()));
     let given = objects.ingress_classes.clone();
@@ -50,8 +51,9 @@ pub(super) fn complete(
     needed
 }
 
-/// Completes the settings of `--ingress-drop-in` from the manifests, and makes the classes that they name ours. Returns their
-/// Gateways, which listen even without an Ingress, as ingress-nginx does.
+/// Completes the settings of `--ingress-drop-in` from the ingress-nginx installations in the manifests, and hands the
+/// IngressClasses in those settings over to Postern. Returns the Gateways of these classes, which listen even without an Ingress,
+/// as ingress-nginx does.
 fn adopt(
     options: &IngressOptions,
     settings: &mut Annotations,
@@ -73,18 +75,19 @@ fn adopt(
     settings.all().filter_map(|class| class.gateway.clone()).collect()
 }
 
-/// The inputs that decide which Gateway serves an Ingress without a class of ours.
+/// The inputs that decide which Gateway serves an Ingress whose IngressClass is missing or belongs to ingress-nginx.
 struct Completion<'a> {
     /// The IngressClasses that the manifests or the cluster have.
     given: &'a Objects<IngressClass>,
-    /// The Gateway for Ingresses that have no Gateway of their own class or namespace.
+    /// The Gateway for an Ingress whose namespace has none of the `counterparts`.
     common: &'a ObjectKey,
     /// The Gateways that `from-ingress` has written: one in each namespace, unless it was asked for a shared one.
     counterparts: &'a [ObjectKey],
 }
 
 impl Completion<'_> {
-    /// Supplies a class for an Ingress, in place of the `class` of ingress-nginx that it may have. Returns its Gateway.
+    /// Adds an IngressClass of Postern for an Ingress, and returns the Gateway that the new class names. `class` is the
+    /// IngressClass of ingress-nginx that the Ingress has so far, if any.
     fn give_class(
         &self,
         (key, ingress): (&ObjectKey, &Arc<Ingress>),
@@ -107,7 +110,8 @@ impl Completion<'_> {
             .or(named)
             .or_else(|| class?.metadata.name.as_deref())
             .unwrap_or(supply::CLASS);
-        // A class of that name may exist without being the default, and is then not the class of this Ingress.
+        // An Ingress without a class needs a default class. If a non-default class already has `name`, it must not
+        // be overwritten.
         let is_taken = class.is_none() && self.given.contains_key(&ObjectKey::new("", name));
         let gateway = counterpart.unwrap_or(self.common);
         let is_default = named.is_none() && own_class.is_none();

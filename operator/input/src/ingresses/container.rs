@@ -3,8 +3,9 @@
 use k8s_openapi::api::core::v1::Container;
 use postern_translate::snapshot::NginxVersion;
 
-/// Returns the version in the tag of the image, if it has one. An old version allows more, so the tag is trusted only if the
-/// image has a usual name: the tag of a private build may be a number of its own.
+/// Returns the version of ingress-nginx in the tag of the image, if it has one. Old versions have laxer defaults, such
+/// as allowing snippets, and a private build may have its own numbering. So a tag below 1.12 is trusted only if the
+/// image has a usual name.
 pub fn version(container: &Container) -> Option<NginxVersion> {
     let (name, tag) = container.image.as_deref()?.split('@').next()?.rsplit('/').next()?.split_once(':')?;
     let version: NginxVersion =

@@ -80,8 +80,9 @@ impl Controllers {
         all.find(|controller| controller.classes.iter().any(|name| name == class))?.namespaces.as_ref()
     }
 
-    /// Adds the controllers' settings where the command line has none. The controller of the class `nginx`, or else the first,
-    /// gets the `common` Gateway, and any other gets a Gateway with the name of its workload.
+    /// Fills the settings that the command line leaves unset from the ingress-nginx controllers in the manifests. The
+    /// controller of the class `nginx`, or else the first, gets the `common` Gateway. Each other one gets a Gateway named
+    /// after its workload.
     pub(super) fn complete(&self, settings: &mut Annotations, common: &ObjectKey) {
         if self.all.is_empty() {
             for class in settings.classes.values_mut().chain([&mut settings.common]) {
@@ -97,7 +98,8 @@ impl Controllers {
                 settings.common = ClassSettings { gateway: None, has_classless: None, ..found.clone() };
             }
             for name in classes {
-                // A class of the command line already has this class annotation, so the name needs no class and no Gateway.
+                // If a class in `settings` already serves the Ingresses with `kubernetes.io/ingress.class: NAME`, then `name`
+                // needs no class and no Gateway of its own.
                 let is_annotation = |class: &ClassSettings| class.class_annotation.as_ref() == Some(name);
                 if !settings.classes.contains_key(name) && settings.classes.values().any(is_annotation) {
                     continue;

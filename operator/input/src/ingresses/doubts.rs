@@ -1,5 +1,6 @@
-//! Keeps a default Gateway from being added if an IngressClass fails to name a Gateway of the files: its Ingresses would be
-//! served without the policies and TLS settings of the intended Gateway. A likely typo in the name of a class gets only a hint.
+//! Decides when a missing Gateway must not be made up for Ingresses. If an IngressClass names a missing Gateway by mistake, a
+//! made-up one would serve its Ingresses without the policies and TLS settings of the intended Gateway. A likely typo in the name
+//! of a class gets only a hint.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,14 +19,15 @@ use super::IngressOptions;
 /// The missing Gateways that must not be added for Ingresses, because the files likely have a mistake. Each has its warning.
 #[derive(Default)]
 pub(super) struct Doubts {
-    /// Whether Gateways are withheld at all. False for a cluster, which may have objects that the user cannot read.
+    /// Whether mistakes are looked for at all. False for a cluster, where a Gateway may exist although the user cannot read it.
     is_active: bool,
     gateways: BTreeMap<ObjectKey, Notice>,
     near_misses: Vec<Notice>,
 }
 
 impl Doubts {
-    /// Finds the missing Gateways that only IngressClasses name, if the files have another Gateway that may have been meant.
+    /// Finds the Gateways that an IngressClass names and that neither the files nor the command line have. These count as
+    /// mistakes only if the files have some other Gateway, which the class may have meant.
     pub(super) fn new(options: &IngressOptions, settings: &Settings, objects: &ObjectSet) -> Self {
         let mut doubts = Self { is_active: !settings.is_in_cluster(), ..Self::default() };
         let has_other = objects.invalid.keys().any(|(kind, _)| *kind == Kind::Gateway)
@@ -47,7 +49,8 @@ impl Doubts {
         doubts
     }
 
-    /// Returns the Gateway that a class names. If the class has invalid parameters, returns a Gateway that will not be supplied.
+    /// Returns the Gateway that an IngressClass names. If a class of Postern in the files has invalid `parameters`, this records
+    /// a warning and returns a dummy name for which no Gateway is added, so that the Ingresses of the class are not served.
     pub(super) fn gateway_of(&mut self, class: &IngressClass) -> Option<ObjectKey> {
         let named = gateway_of(class);
         let has_parameters = class.spec.as_ref().is_some_and(|spec| spec.parameters.is_some());
@@ -67,7 +70,8 @@ impl Doubts {
         Some(unknown)
     }
 
-    /// Returns the Gateway for a class, named after the `common` Gateway. Returns `common` itself if that must not be added.
+    /// Returns the name `COMMON-CLASS` for the Gateway of an IngressClass. If the `common` Gateway must not be added because of a
+    /// likely mistake, returns `common`, so that the class gets no Gateway either.
     pub(super) fn derive(&self, common: &ObjectKey, class: &str) -> ObjectKey {
         match self.is_withheld(common) {
             true => common.clone(),
@@ -75,7 +79,7 @@ impl Doubts {
         }
     }
 
-    /// Records a hint if an Ingress has none of the `given` classes, but would have one without a typo.
+    /// Records a hint if a likely typo is why an Ingress matches none of the `given` IngressClasses.
     pub(super) fn suggest(&mut self, ingress: &Ingress, given: &Objects<IngressClass>) {
         let hint = given.iter().find_map(|(key, class)| near_miss(ingress, &key.name, class));
         self.near_misses.extend(hint.filter(|hint| self.is_active && !self.near_misses.contains(hint)));
@@ -98,7 +102,7 @@ pub(super) fn may_be_ours(class: &IngressClass) -> bool {
     controller(class).is_empty() || controller(class).starts_with("postern.dev/")
 }
 
-/// Returns a warning if only a typo keeps an Ingress from having a class.
+/// Returns a warning if a likely typo, in the Ingress or in the IngressClass, keeps the Ingress from getting this class.
 fn near_miss(ingress: &Ingress, name: &str, class: &IngressClass) -> Option<Notice> {
     let warning = |which: String, hint: String| {
         Notice::warning(format!("Ingresses {which} go to the default Gateway")).hint(hint)

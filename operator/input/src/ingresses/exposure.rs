@@ -8,8 +8,9 @@ use postern_translate::ingress::fields::{self, gateway_of, is_below};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::{Plan, relations, unread};
 
-/// Returns the first protected Ingress that has no Gateway and that other routes expose, with a message. No placeholder route can
-/// refuse its requests, since the Gateway at which they arrive is not known.
+/// Finds an Ingress that restricts access, whose class names no existing Gateway, and whose hosts other routes serve without that
+/// restriction. Returns the first with a message. Postern cannot add a route that refuses those requests, since it does not know
+/// at which Gateway they arrive.
 pub fn find(objects: &ObjectSet, plans: &SharedMap<ObjectKey, Plan>) -> Option<(ObjectKey, String)> {
     let classes = &objects.ingress_classes;
     let (key, _) = objects.ingresses.iter().find(|(key, ingress)| {

@@ -1,4 +1,4 @@
-//! What the container of ingress-nginx says about the Ingresses that it serves, for serving them and for replacing it.
+//! Reads the settings for Ingresses from the container of ingress-nginx, for `--ingress-drop-in` and `from-ingress --controller`.
 
 use std::collections::BTreeMap;
 
@@ -55,7 +55,8 @@ impl Reader<'_> {
         self.arguments.is_on(flag, false)
     }
 
-    /// Reads a flag that names an object. A malformed name counts too, so that Ingresses keep their ConfigMap's access rules.
+    /// Reads a flag whose value is `NAMESPACE/NAME`. A malformed value gets advice but is still used, because ignoring
+    /// `--configmap` would serve Ingresses without the access rules in that ConfigMap.
     fn object(&mut self, flag: &'static str) -> Option<ObjectKey> {
         let value = self.arguments.get(flag)?;
         let fix = |_| format!("`{value}` is not NAMESPACE/NAME: correct the setting in the values");

@@ -60,21 +60,22 @@ pub struct IngressOptions {
 /// The result of [`IngressOptions::apply`].
 #[derive(Default)]
 pub struct Supplied {
-    /// The added objects that have a status, by kind and name.
+    /// The Gateways and the GatewayClass that were added for Ingresses, by kind and name.
     pub objects: Vec<ObjectRef>,
     /// Warnings about Gateways and classes in which the files likely have a mistake. Always empty for a cluster.
     pub warnings: Vec<Notice>,
 }
 
 impl IngressOptions {
-    /// Returns the options for one of several versions of the objects. A version with Gateways and no Ingresses is assumed to be
-    /// the result of `from-ingress`, and the supplied Gateways get the names of its Gateways.
+    /// Returns the options for comparing `versions` of the objects. A version with Gateways and no Ingresses is assumed to
+    /// be the output of `from-ingress`. The Gateways that are added for another version's Ingresses get the same names, so
+    /// that they match.
     pub fn among<'a>(&self, versions: impl Iterator<Item = &'a ObjectSet>) -> Self {
         let converted = versions.filter(|objects| objects.ingresses.is_empty());
         Self { counterparts: converted.flat_map(|it| it.gateways.keys().cloned()).collect(), ..self.clone() }
     }
 
-    /// Returns the options for objects to which `--assume-gateways` has added these Gateways.
+    /// Returns a copy of the options that records which Gateways are only placeholders from `--assume-gateways`.
     pub fn assuming(&self, assumed_gateways: BTreeSet<ObjectKey>) -> Self {
         Self { assumed_gateways, ..self.clone() }
     }
@@ -89,7 +90,8 @@ impl IngressOptions {
         self.annotations.ingress_drop_in
     }
 
-    /// Returns the options with Ingresses and their annotations turned on, and with `implied` for unset settings.
+    /// Returns a copy of the options with Ingresses and their annotations turned on. `implied` has further settings of
+    /// ingress-nginx, which come from a command's own options.
     pub fn with_annotations(&self, mut implied: ClassSettings) -> Self {
         let mut options = self.clone();
         (options.ingress, options.annotations.ingress_annotations) = (true, true);
@@ -109,8 +111,8 @@ impl IngressOptions {
         options
     }
 
-    /// Returns the options of an operator with `--ingress-drop-in`, these classes and the `--ingress-waive` of `self`. `admitted`
-    /// has the namespaces of each Gateway that does not admit all.
+    /// Returns the options that an operator would have with `--ingress-drop-in`, these classes and the `--ingress-waive` of
+    /// `self`. `admitted` has a namespace selector for each Gateway that serves the Ingresses of only some namespaces.
     pub fn planning(
         &self,
         classes: Vec<(String, ClassSettings)>,
@@ -120,8 +122,8 @@ impl IngressOptions {
         Self { ingress: true, annotations, planned: Some(admitted), ..Self::default() }
     }
 
-    /// With `--ingress-drop-in`, takes note of the installations of ingress-nginx in manifests. Returns a line about them, unless the
-    /// options name a ConfigMap.
+    /// With `--ingress-drop-in`, remembers the ingress-nginx controllers in the manifests, to use their settings. Returns a note
+    /// that says where the settings come from, unless the command line names the ConfigMap itself.
     pub fn follow(&mut self, loaded: &Loaded) -> Option<Notice> {
         let given = self.given().filter(|given| given.is_drop_in && self.planned.is_none())?;
         Some(self.controllers.follow(loaded)).filter(|_| given.config_maps().is_empty())
@@ -149,7 +151,8 @@ impl IngressOptions {
             return Supplied::default();
         }
         settings.hosts.ingresses = true;
-        // `--ingress-drop-in` without further options must not replace the fuller settings of the cluster's operator.
+        // If the cluster's operator runs with `--ingress-drop-in` and further flags, a bare `--ingress-drop-in`
+        // keeps its settings.
         let bare = snapshot::Annotations { is_drop_in: self.is_drop_in(), ..Default::default() };
         let given = self.given().filter(|given| !(settings.is_drop_in() && *given == bare));
         settings.annotations = given.or(settings.annotations.take());
@@ -166,7 +169,7 @@ pub fn translate(snapshot: &mut Snapshot) -> Translation {
     translate_with(&mut Translator::default(), snapshot)
 }
 
-/// Works like [`translate`], with a translator that may know an earlier snapshot.
+/// Works like [`translate`], but reuses what `translator` has cached from translating an earlier version of the objects.
 pub fn translate_with(translator: &mut Translator, snapshot: &mut Snapshot) -> Translation {
     let translation = translator.translate(snapshot);
     translator.add_converted(snapshot);

@@ -7,7 +7,8 @@ use super::arguments::Arguments;
 
 const NAME_LABEL: &str = "kubernetes.io/metadata.name";
 
-/// Returns the namespaces that a controller watches; `None` for all. A selector that cannot be parsed admits only `own`.
+/// Returns a selector for the namespaces that an ingress-nginx controller watches; `None` for all. If its
+/// `--watch-namespace-selector` cannot be parsed, only `own`, the controller's namespace, is selected.
 pub fn watched(arguments: &Arguments, own: &str) -> Option<LabelSelector> {
     let only = |namespace: &str| vec![requirement(NAME_LABEL, "In", Some(namespace))];
     let all = match arguments.get("watch-namespace") {

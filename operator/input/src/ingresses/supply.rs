@@ -26,7 +26,7 @@ static SELF_SIGNED: LazyLock<[String; 2]> = LazyLock::new(|| {
     [certificate.pem(), pair.serialize_pem()].map(|pem| STANDARD.encode(pem))
 });
 
-/// Adds an IngressClass of ours for a Gateway. If it replaces a default class, it becomes a default class too.
+/// Adds an IngressClass of Postern that names a Gateway. It is a default class if `is_default` is set, or if it replaces one.
 pub(super) fn class(name: &str, gateway: &ObjectKey, is_default: bool, objects: &mut ObjectSet) {
     let key = ObjectKey::new("", name);
     let is_default =

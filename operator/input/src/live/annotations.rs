@@ -73,7 +73,8 @@ pub fn add_secrets(snapshot: &mut Snapshot, exists: &dyn Fn(&ObjectKey) -> bool)
     if keys.is_empty() {
         return keys;
     }
-    // Only the policies that are generated from the annotations tell which entries a Secret with passwords needs.
+    // A placeholder Secret needs the right entries, such as the one with the passwords. Only the policies that are generated from
+    // the annotations name those entries, so a copy of the objects is translated first.
     let mut converted = snapshot.clone();
     // With `--ingress-drop-in`, an Ingress whose Secret is missing gets no policy.
     add_missing_secrets(&mut converted.objects, &keys);

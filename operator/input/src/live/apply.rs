@@ -7,8 +7,8 @@ use serde_json::Value;
 
 use crate::conditions::stamp;
 
-/// Returns an object as it is after its manifest has been applied over the `present` object. The result keeps the present
-/// creation time, which decides conflicts between routes, and the present status, which says what the cluster permits.
+/// Returns an object as it would be after `kubectl apply` of its manifest; `present` is the object now in the cluster. The result
+/// keeps the creation time, which decides conflicts between routes, and the status, which shows refused references.
 pub fn applied(manifest: &AnyObject, present: Option<&AnyObject>) -> DynamicObject {
     let mut object = dynamic(manifest);
     let Some(mut present) = present.map(dynamic) else {

@@ -15,10 +15,10 @@ use super::stand_ins;
 /// An htpasswd file with a bcrypt hash of the right form, which is not that of any known password.
 const PASSWORDS: &str = "unread:$2y$10$.....................................................";
 
-/// A key set with a key that nothing is verified with.
+/// A placeholder JSON Web Key Set, for a Secret that was not read. Its key is a dummy.
 const KEY_SET: &str =
     r#"{"keys": [{"kty": "oct", "k": "a-key-that-was-not-read-from-the-secret-of-a-cluster"}]}"#;
-/// A client secret, which is long enough for a session key too.
+/// A placeholder for an OAuth client secret or a session key, which is long enough for either.
 const UNREAD: &str = "a-value-that-was-not-read-from-the-secret";
 
 /// The entries of Secrets that need placeholder values.
@@ -29,7 +29,8 @@ pub struct Needed {
 }
 
 impl Needed {
-    /// Finds the Secrets that policies and filters name, unless `objects` has them or a status reports them as unusable.
+    /// Finds the Secrets of policies and filters that need a placeholder. A Secret gets none if `objects` has it, or if the
+    /// status of the policy or filter reports a problem with it.
     pub fn find(objects: &ObjectSet) -> Self {
         let mut needed = Self::default();
         for object in objects.descendants() {
@@ -37,7 +38,8 @@ impl Needed {
             for Reference { key, need, .. } in objects.relations(object.kind, object.key).references {
                 let (entry, value) = match need {
                     Need::Passwords(entry) => (entry, PASSWORDS.into()),
-                    // No two clients may have the same name or the same key.
+                    // The placeholder API key includes the Secret's name, because no two clients may have the same name
+                    // or the same key.
                     Need::ApiKeys => {
                         (key.name.clone(), format!("a-key-that-was-not-read-from-the-secret-{}", key.name))
                     }
@@ -59,7 +61,8 @@ impl Needed {
         self.secrets.retain(|key, _| is_kept(key));
     }
 
-    /// Adds the placeholder Secrets, or their entries to an existing placeholder for a certificate, a CA or a Credential.
+    /// Adds the placeholder Secrets. If a Secret already has a placeholder, such as for a certificate, the entries
+    /// are added to it.
     pub fn add(self, objects: &mut ObjectSet) {
         for (key, entries) in self.secrets {
             let metadata = json!({ "namespace": key.namespace, "name": key.name });

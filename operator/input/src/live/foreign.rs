@@ -31,7 +31,7 @@ const VENDORS: [&str; 12] = [
     "traefik.io",
 ];
 
-/// The consequence that a warning names if policies cannot be read.
+/// The end of the warning that the user may not read the policies of other implementations.
 pub const MAY_BE_OPEN: &str = "routes may be shown or served without the protection of such a policy";
 
 /// The objects of other Gateway API implementations that were found in a cluster, and what could not be read.

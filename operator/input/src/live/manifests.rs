@@ -11,8 +11,8 @@ use serde_json::json;
 use super::access::{Connection, unanswered};
 use super::list::{Limit, list, summary};
 
-/// Reads the objects of some namespaced kinds. Each kind comes with the consequence that a warning on standard error names if not
-/// all of its objects may be read. The second result is whether the API server fails to list a kind.
+/// Reads the objects of some namespaced kinds. If not all objects of a kind can be read, a warning is printed that ends with the
+/// text paired with the kind. The second result is whether listing a kind failed for another reason than permissions.
 ///
 /// Fails if the API server does not answer.
 pub fn read(

@@ -44,12 +44,12 @@ use crate::conditions::reported;
 
 /// The most concurrent requests for single objects.
 const MAX_CONCURRENT: usize = 16;
-/// The consequence that a warning names if kinds cannot be read in full.
+/// The end of the warning that the user may not read all objects of some kinds.
 const LIMITED: &str =
     "what you cannot read is left out, so rules may seem open, and references to it are assumed to be valid";
 /// The shortest pause between two readings of a cluster.
 const INTERVAL: Duration = Duration::from_secs(2);
-/// The pause is at least this many times as long as the last reading took, so that a large cluster is not listed all the time.
+/// A cluster is read again only after this many times the duration of the last reading, so that a large one is not always listed.
 const PAUSE_FACTOR: u32 = 5;
 
 /// The objects of a cluster, as far as they may be read.
@@ -57,7 +57,7 @@ const PAUSE_FACTOR: u32 = 5;
 struct Reading {
     objects: ObjectSet,
     absent_kinds: BTreeMap<Kind, Absence>,
-    /// The settings of the operator, with the channel and the releases of the CRDs that may be read.
+    /// The settings of the operator, with the release channel (standard or experimental) and versions of the Gateway API CRDs.
     settings: Settings,
     /// Warnings about which of the cluster's operators was chosen, and about its settings.
     operator_warnings: Vec<String>,
@@ -169,8 +169,8 @@ async fn list_all(
         reading.limits.extend(limit.map(|limit| (kind, limit)));
         listed_objects.extend(objects.into_iter().map(|object| (kind, object)));
     }
-    // Objects are inserted only now, because `insert` needs all limits. GatewayClasses come first: they select the operator's
-    // settings, which name the watched namespaces.
+    // Objects are inserted only now, because `insert` needs to know of every kind whether it could be read. GatewayClasses come
+    // first: they decide which operator's settings apply, and those name the watched namespaces.
     let (classes, others): (Vec<_>, Vec<_>) =
         listed_objects.into_iter().partition(|(kind, _)| *kind == Kind::GatewayClass);
     classes.into_iter().for_each(|(kind, object)| reading.insert(kind, object));
@@ -269,7 +269,8 @@ impl Reading {
         }
     }
 
-    /// Gets the ConfigMaps that are referred to, and finds out which references cannot be followed for lack of permission.
+    /// Fetches the ConfigMaps that the objects refer to, and records in `unreadable` the references to objects that
+    /// were not read.
     async fn follow_references(&mut self, client: &Client) -> Result<(), Failure> {
         self.supplied = self.ingresses.apply(&mut self.settings, &mut self.objects).objects;
         self.follow_annotations(client).await?;
@@ -404,7 +405,7 @@ impl Reading {
         annotations::add_secrets(&mut snapshot, &|_| true);
         let mut translation = ingresses::translate(&mut snapshot);
         if !self.ingresses.ingress {
-            // The problems of Ingresses change the exit code only for users who ask for them.
+            // The statuses of Ingresses are dropped without `--ingress`, so that their problems do not change the exit code.
             translation.statuses.ingresses = Default::default();
         }
         parents::keep_statuses(&mut translation.statuses, &snapshot, |kind, namespace| {
@@ -434,7 +435,8 @@ impl Reading {
         let unread = slices::services_without_slices(&self.objects).into_iter();
         let unread = unread.filter(|(_, service)| !self.may_read(Kind::EndpointSlice, &service.namespace));
         let mut unknown = BTreeSet::from_iter(made_up.chain(unread));
-        // Commands look up the Service of an XBackend by the name that it has under the default controller name.
+        // The name of the Service that selects an XBackend's pods depends on the controller name. Commands look that Service up
+        // under the default controller name, so it is listed under that name too.
         for key in self.objects.x_backends.keys() {
             if unknown
                 .contains(&(BackendKind::Service, pod_selector_name(&self.settings.controller_name, key)))

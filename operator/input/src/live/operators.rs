@@ -47,11 +47,12 @@ impl Operators {
         self.0.iter().flat_map(|it| &it.settings).any(|settings| settings.hosts.ingresses)
     }
 
-    /// Returns the settings to translate with, and warnings for the user. `asked` is the controller name of the command line.
+    /// Returns the settings of the cluster's operator to translate with, and warnings. `asked` is the value of
+    /// `--controller-name`.
     ///
     /// Any team can label a Deployment of its own as an operator, but only administrators create GatewayClasses. So the
-    /// GatewayClasses decide the controller name, the chart's classes first. Of the Deployments with that name, one in the
-    /// namespace of the chart's release counts, or else the oldest.
+    /// GatewayClasses decide the controller name, and those of Postern's Helm chart are preferred. Of the operators with that
+    /// controller name, one in the namespace of the chart's release is used, or else the oldest.
     pub fn settings(&self, asked: Option<&str>, objects: &ObjectSet) -> (snapshot::Settings, Vec<String>) {
         let understood = || self.0.iter().filter_map(|it| Some((&it.deployment, it.settings.as_ref().ok()?)));
         let mut warnings = Vec::from_iter(self.0.iter().filter_map(|Operator { deployment, settings }| {

@@ -1,4 +1,5 @@
-//! The Gateways that a user may not read. What is attached to them cannot be translated, so it keeps its status in the cluster.
+//! Handles the Gateways that the user may not read. No status can be computed for the routes and policies that are attached to
+//! such a Gateway, so the status that they have in the cluster is shown.
 
 use std::sync::Arc;
 
@@ -12,7 +13,7 @@ use postern_translate::{Note, Statuses};
 use crate::Input;
 use crate::conditions::reported;
 
-/// Returns whether a note says that a Gateway that the user may not read does not exist.
+/// Returns whether a note of translation reports a Gateway as missing only because the user may not read it.
 pub fn is_about_unreadable(note: &Note, input: &Input) -> bool {
     let named = note.message.split('`').nth(1).and_then(|name| name.parse().ok());
     note.message.contains("parentRef")

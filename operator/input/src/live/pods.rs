@@ -27,7 +27,7 @@ pub fn of_component(component: &str) -> ListParams {
 
 /// Selects the data planes of a Gateway among the pods of its namespace.
 pub fn of_gateway(gateway: &ObjectKey) -> ListParams {
-    // The component label is not used: behind an existing Service, the pods carry that of another proxy.
+    // `app.kubernetes.io/component` is not used: with `existingService`, the pods have the value of the proxy that they replace.
     let (label, manager) = MANAGED_BY;
     ListParams::default().labels(&format!("{label}={manager},{GATEWAY_LABEL}={}", gateway.name))
 }

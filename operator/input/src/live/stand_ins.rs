@@ -25,8 +25,9 @@ pub struct Crossing {
     pub to: Reference,
 }
 
-/// Returns the references of an object that may need a placeholder. The Secrets and ConfigMaps of annotations are left out, since
-/// they depend on the settings. So are the references of Services and ConfigMaps, which count only if those are used.
+/// Returns the references of an object whose targets may need a placeholder. Secrets and ConfigMaps in Ingress annotations are
+/// left out, since the operator's settings decide whether they are read. A Service or a ConfigMap returns nothing, since its own
+/// references matter only if a route or an Ingress uses it.
 pub fn references(object: &AnyObject) -> BTreeSet<Reference> {
     if matches!(object, AnyObject::ConfigMap(_) | AnyObject::Service(_)) {
         return BTreeSet::new();
@@ -64,7 +65,8 @@ pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Ref
         for need in needs {
             match need {
                 Need::Authorities(entry) => object["data"][entry] = pair.0.as_str().into(),
-                // A credential cannot be empty, or be in a Secret for TLS.
+                // The placeholder for a credential gets a dummy value and the type `Opaque`: an empty one or a TLS
+                // Secret is refused.
                 Need::Text(entry) if kind == Kind::Secret => {
                     object["type"] = "Opaque".into();
                     object["data"][entry] = STANDARD.encode(UNREAD_VALUE).into();
@@ -92,7 +94,7 @@ fn revocation_list() -> String {
     issuer.and_then(|issuer| list.signed_by(&issuer)?.pem()).expect("the list is valid")
 }
 
-/// Adds a ReferenceGrant for each reference into another namespace.
+/// Adds a placeholder ReferenceGrant that permits each of these references, for namespaces whose grants the user may not read.
 pub fn permit(objects: &mut ObjectSet, crossings: &[Crossing]) {
     for (index, Crossing { from, namespace, to: Reference { kind, key, .. } }) in crossings.iter().enumerate()
     {
@@ -114,7 +116,8 @@ pub fn insert(objects: &mut ObjectSet, kind: Kind, object: &Value) {
     }
 }
 
-/// Returns the Service ports that references need. `needs` sorts numbered ports first, so that named ports can reuse them.
+/// Returns the ports of a placeholder Service, so that every reference to it finds its port. References by number sort first in
+/// `needs`, so that a later reference by name can give its name to one of their ports.
 fn ports(needs: &BTreeSet<&Need>) -> Vec<Value> {
     let mut ports = Vec::<Value>::new();
     for need in needs {

@@ -1,4 +1,4 @@
-//! The options for the annotations of Ingresses, which the operator shares with the commands that explain.
+//! The options for the annotations of Ingresses, which `postern operator` shares with commands such as `route` and `lint`.
 
 use std::net::IpAddr;
 
@@ -42,13 +42,15 @@ pub struct Annotations {
 }
 
 impl Annotations {
-    /// Returns options with `--ingress-drop-in` and the `--ingress-waive` of `self`, which serve only the given IngressClasses.
+    /// Returns options with `--ingress-drop-in` that serve only the given IngressClasses. Of `self`, only
+    /// `--ingress-waive` is kept.
     pub fn only_for(&self, ingress_class: Vec<(String, ClassSettings)>) -> Self {
         let ingress_waive = self.ingress_waive.clone();
         Self { ingress_drop_in: true, ingress_class, ingress_waive, ..Self::default() }
     }
 
-    /// Returns the settings of translation, if annotations are turned on. The arguments are the common Gateway and certificate.
+    /// Returns the settings with which annotations are translated, or `None` if annotations are turned off. `gateway` and
+    /// `certificate` are the values of `--ingress-gateway` and `--ingress-default-certificate`.
     pub fn translation(
         &self,
         gateway: Option<&ObjectKey>,
@@ -61,7 +63,8 @@ impl Annotations {
             default_certificate: certificate.filter(|_| self.ingress_drop_in).cloned(),
             ..ClassSettings::default()
         };
-        // The Gateway is not inherited: it would publish the hosts of an internal class.
+        // An `--ingress-class` inherits the common settings except the Gateway, which could make an internal
+        // class's hosts public.
         let inherited = ClassSettings { gateway: None, ..common.clone() };
         let classes = self.ingress_class.iter().cloned().map(|(name, own)| (name, own.or(&inherited)));
         let (classes, waived) = (classes.collect(), self.ingress_waive.iter().cloned().collect());

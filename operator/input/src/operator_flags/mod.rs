@@ -244,7 +244,7 @@ impl Settings {
         settings
     }
 
-    /// Returns the name of our Service, which prefixes the names of our own objects.
+    /// Returns the name of the operator's Service, which is also the prefix of the names of the operator's own objects.
     pub fn own_name(&self) -> &str {
         let end = self.channel_service.find(['.', ':']).unwrap_or(self.channel_service.len());
         &self.channel_service[..end]

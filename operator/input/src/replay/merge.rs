@@ -67,7 +67,8 @@ impl<'p> Logs<'p> {
         let templates =
             plans.flat_map(|plan| plan.config.access_log.values()).filter_map(|log| log.template.as_ref());
         for format in BTreeSet::from_iter(templates.map(|template| template.request.as_str())) {
-            // The error for a format without the request's path is ignored, because its lines are reported as unreadable later.
+            // A format without the request's path is refused. That error is ignored, since such lines are later reported
+            // as unreadable.
             _ = self.parser.add_format(format);
         }
         self
@@ -114,7 +115,7 @@ impl<'p> Logs<'p> {
         failures
     }
 
-    /// Visits the lines of a log up to the first request that has ended after `until`, which then waits.
+    /// Visits the lines of a log until it meets a request that ended after `until`. That request is kept in `log.waiting`.
     fn advance(&self, log: &mut Open<'_>, until: Duration, visit: Visit<'_>) {
         while log.waiting.is_none() {
             let before = log.reader.bytes_read();

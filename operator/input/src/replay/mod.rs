@@ -69,7 +69,8 @@ pub fn check_stdin<'p>(paths: impl Iterator<Item = &'p PathBuf>) -> Result<(), F
     }
 }
 
-/// Loads the old manifests, if there are any. They were in use, so the objects that they refer to are assumed to exist.
+/// Loads the manifests of `--against`, under which the logs were written, if there are any. They served real traffic, so the
+/// Secrets and Services that they refer to are assumed to exist.
 pub fn load_against(paths: &[PathBuf], options: &Options) -> Result<Option<Input>, Failure> {
     if paths.is_empty() {
         return Ok(None);

@@ -51,7 +51,8 @@ pub fn release_name<'a>(application: &'a Value, source: &'a Value) -> &'a str {
     text(source["helm"].get("releaseName").unwrap_or(&application["metadata"]["name"]))
 }
 
-/// Returns whether the fields that decide the objects of a source have no unfilled `{{...}}` of an ApplicationSet.
+/// Returns whether an Application's source, destination namespace and release name are fully known, which they are not if a
+/// `{{...}}` of an ApplicationSet's template is left in them.
 pub fn is_filled(application: &Value, source: &Value, is_chart: bool) -> bool {
     let name = is_chart.then(|| release_name(application, source));
     let deciding = json!([name, application["spec"]["destination"]["namespace"], source]);

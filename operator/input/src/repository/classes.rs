@@ -10,8 +10,8 @@ use postern_translate::kinds::ObjectSet;
 use postern_translate::nearest::nearest;
 use postern_translate::snapshot::CONTROLLER_NAME;
 
-/// Makes the classes ours, and drops the references to the other controller's parameters, for which Postern would refuse their
-/// Gateways. Returns warnings.
+/// Applies `--adopt-class`: makes Postern the controller of these GatewayClasses, and returns warnings. A `parametersRef` to
+/// another controller's kind is dropped from the classes and their Gateways, because Postern would refuse the Gateways for it.
 pub fn adopt(objects: &mut ObjectSet, classes: &[String]) -> Vec<String> {
     let mut warnings = Vec::new();
     for name in classes {
@@ -61,7 +61,8 @@ pub fn adopt(objects: &mut ObjectSet, classes: &[String]) -> Vec<String> {
     warnings
 }
 
-/// Returns a warning for each class that is not in the input, and whose Gateways are refused for another controller's parameters.
+/// Returns a warning that suggests `--adopt-class` for each GatewayClass that is missing from the input, if one of its Gateways
+/// has a `parametersRef` to another controller's kind. Postern refuses such a Gateway.
 fn adoptable(objects: &ObjectSet) -> BTreeSet<String> {
     let warning = |spec: &GatewaySpec| {
         let (class, parameters) = (&spec.gateway_class_name, spec.parameters_ref()?);

@@ -58,7 +58,7 @@ impl Disk {
         self.folder(file)?.git.as_ref().filter(|git| !git.remotes.is_empty())
     }
 
-    /// Returns the path at which a program finds this version of a file or folder.
+    /// Returns the path to pass to Helm or Kustomize for a file or folder. For a Git revision, it is in a temporary checkout.
     pub fn path(&self, location: &Path) -> PathBuf {
         let copy = self.folder(location).and_then(|folder| {
             let below = location.strip_prefix(&folder.git.as_ref()?.top).ok()?;
@@ -124,7 +124,8 @@ impl Git {
         self.remotes.contains(&address(url))
     }
 
-    /// Returns whether a revision is a branch that the files can be merged into. The usual names always count: CI may lack them.
+    /// Returns whether the revision that a Flux or Argo CD source names is a branch of this repository, so that the files may end
+    /// up in it. `HEAD`, `main` and `master` always count, because a checkout in CI may lack those branches.
     pub fn has_branch(&self, revision: &str) -> bool {
         let name = revision.trim_start_matches("refs/heads/");
         ["", "HEAD", "main", "master"].contains(&name)

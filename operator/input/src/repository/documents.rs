@@ -22,7 +22,8 @@ pub struct Document {
     pub value: Value,
 }
 
-/// Returns the documents of the loaded texts that can have objects of Flux or Argo CD, or their values.
+/// Parses the loaded files that may contain objects of Flux or Argo CD. If any file has `valuesFrom`, the files with ConfigMaps
+/// and Secrets are parsed too, since those can hold Helm values.
 pub fn of(placed: &[Placed]) -> Vec<Document> {
     let has_values = placed.iter().any(|file| file.source.text.contains("valuesFrom"));
     let marks = [&MARKS[..], if has_values { &["ConfigMap", "Secret"] } else { &[] }].concat();

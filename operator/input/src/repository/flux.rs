@@ -19,7 +19,8 @@ pub const GROUP: &str = "kustomize.toolkit.fluxcd.io";
 pub struct Substitution {
     /// The variables that are substituted.
     pub values: Variables,
-    /// The variables that are encrypted or in Secrets, as written. They are not substituted, to keep them out of the output.
+    /// The variables that are encrypted or in Secrets, with their undecoded values. They are not substituted, so that no output
+    /// of a command shows them.
     pub hidden: Variables,
     /// Whether a ConfigMap or Secret of `substituteFrom` is missing from the files, so that unlisted variables may have values.
     pub is_partial: bool,
@@ -31,10 +32,11 @@ impl Substitution {
         Self { values, ..Self::default() }
     }
 
-    /// Adds variables that take precedence.
+    /// Merges in the variables of `later`, which override those of `self`.
     pub fn then(mut self, later: Self) -> Self {
         if later.is_partial {
-            // The source that is missing may override the earlier variables.
+            // A ConfigMap or Secret of `later` is missing from the files and may override any earlier variable, so
+            // each is in doubt.
             self.hidden.extend(self.values.keys().map(|name| (name.clone(), String::new())));
         }
         self.hidden.retain(|name, _| !later.values.contains_key(name));

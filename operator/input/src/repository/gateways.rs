@@ -8,12 +8,13 @@ use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::manifest::{self, Generated, Source};
 use serde_json::{Value, json};
 
-/// The class of the placeholder Gateways and the name of their Secret. A class that is not in the input counts as ours.
+/// The name of the GatewayClass and of the TLS Secret of placeholder Gateways. The class need not be created, because a Gateway
+/// whose class is not in the files counts as Postern's.
 const ASSUMED: &str = "assumed";
 /// The first port for listeners whose usual port is taken.
 const SPARE_PORT: u16 = 10_000;
 
-/// A listener that a route asks for: whether it leaves the name open, the name, the port, and the protocol.
+/// A listener that a route's `parentRef` asks for: whether `sectionName` is unset, that name, the port, and the protocol.
 type Wanted = (bool, String, Option<u16>, &'static str);
 
 /// Adds the Gateways that routes name and `objects` lacks, with a listener for each name and port in use. Returns their names.

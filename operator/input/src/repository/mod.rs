@@ -1,4 +1,4 @@
-//! Reads folders as the repositories that they are: with the namespaces and variables of the tools that deploy them.
+//! Reads folders as GitOps repositories: each manifest gets the namespace and variables that Kustomize, Flux or Argo CD give it.
 
 mod argo;
 pub mod assumed;
@@ -48,9 +48,10 @@ const MAX_NESTED_CHARTS: usize = 16;
 /// The purpose for which manifests are read.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Purpose {
-    /// To explain or check them. Folders are read as repositories, and objects that the cluster would have are assumed.
+    /// To explain or check the manifests. Folders are read as Kustomize, Flux and Argo CD deploy them, and objects that are
+    /// created only in the cluster get placeholders.
     Analysis,
-    /// To serve them. Every manifest counts as it is written, and nothing is assumed.
+    /// To serve the manifests. Every manifest counts as it is written, and no missing object gets a placeholder.
     Serving,
 }
 
@@ -60,7 +61,7 @@ pub struct Texts {
     texts: Vec<(Arc<Source>, ArgumentKind)>,
     /// The folders of the command line, as they are written there.
     arguments: Vec<PathBuf>,
-    /// The absolute paths of those folders.
+    /// The absolute paths of the folders in `arguments`.
     folders: Vec<PathBuf>,
     /// The files that git-crypt has encrypted.
     encrypted: Vec<Encrypted>,
@@ -71,7 +72,8 @@ pub struct Texts {
 /// A file that git-crypt has encrypted.
 struct Encrypted {
     file: PathBuf,
-    /// A hash of its bytes, which are the same for the same content.
+    /// A hash of the encrypted bytes. git-crypt encrypts equal content to equal bytes, so the hash shows whether
+    /// the file changed.
     digest: Option<u64>,
 }
 
@@ -102,7 +104,7 @@ pub struct Reading {
 }
 
 impl Texts {
-    /// Collects texts, which are named after the files of the arguments.
+    /// Collects the texts of the files that `arguments` stand for. The name of each of the `sources` is the path of its file.
     pub fn new(arguments: &[Argument], sources: Vec<Source>) -> Self {
         let files =
             arguments.iter().flat_map(|it| it.files.iter().map(|file| (file.path.as_path(), it.kind)));
@@ -155,7 +157,8 @@ impl Texts {
         }
     }
 
-    /// Returns the texts as Flux, Argo CD and Kustomize deploy them. Fails if a `--root` is missing, or they deploy too much.
+    /// Returns the texts as Flux, Argo CD and Kustomize deploy them. Fails if the folder of a `--root` is not in the input, or if
+    /// following what is deployed exceeds a limit such as `MAX_NESTED_CHARTS`.
     fn as_deployed(&self, disk: &Disk, options: &Options) -> Result<(Vec<Placed>, Rendering), Failure> {
         let found = self.texts.iter().filter(|(_, kind)| *kind == ArgumentKind::Folder);
         let tree = Tree::new(found.map(|(source, _)| source));
@@ -192,7 +195,8 @@ impl Texts {
         Ok(placed)
     }
 
-    /// Finds a root from the current folder, or else inside a folder of the command line, as `diff OLD NEW` needs it.
+    /// Finds the folder that `--root` names: relative to the current folder, or else to a folder of the command line. The second
+    /// form lets one `--root` apply to both versions in `diff OLD NEW`.
     fn find_root(&self, tree: &Tree, root: &Path) -> Result<PathBuf, Failure> {
         let inside = self.folders.iter().map(|folder| join(folder, root));
         std::iter::once(location(root)).chain(inside).find(|path| tree.has_folder(path)).ok_or_else(|| {
@@ -235,7 +239,8 @@ impl Reading {
         reading
     }
 
-    /// Returns whether a kustomization, Flux, Argo CD or a chart has changed how any manifest is read.
+    /// Returns whether a kustomization, Flux, Argo CD or a chart has changed how any file is read, such as by setting
+    /// its namespace.
     fn has_layout(&self, options: &Options) -> bool {
         let variables = options.variables();
         self.placed.iter().map(|it| &it.placement).any(|it| {
@@ -256,8 +261,8 @@ pub fn apply_options(loaded: &mut Loaded, options: &Options) -> Vec<String> {
 /// Loads one or several versions of manifests for analysis, all in the same way. Objects that get no other namespace get
 /// `namespace`. `problems` counts what is wrong with the objects.
 ///
-/// Folders that work without their kustomizations are read as they are written, because `serve` and `kubectl apply -f` read them
-/// that way too, and tests may name the resulting namespaces.
+/// If a folder has no more problems when its kustomizations are ignored, its manifests are read as they are written. `serve` and
+/// `kubectl apply -f` read them that way too, and the user's tests may name the namespaces that result from it.
 pub fn analyze(
     versions: &[Texts],
     options: &Options,

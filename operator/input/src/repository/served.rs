@@ -34,8 +34,9 @@ impl Texts {
     }
 }
 
-/// Skips the templates of one chart that are invalid until they are rendered. Valid templates count as manifests. If one of those
-/// is a route, nothing is skipped, since a skipped template could have the policy that protects the route.
+/// Skips those templates of one chart that are invalid until Helm renders them. Templates that are valid as they are count as
+/// manifests. If a valid template has a route or an Ingress, no template is skipped, since a skipped one could have the policy
+/// that protects it.
 fn skip_templates(templates: Vec<&mut Placed>) {
     let mut unrendered = Vec::new();
     for template in templates {
@@ -50,7 +51,8 @@ fn skip_templates(templates: Vec<&mut Placed>) {
 }
 
 impl Reading {
-    /// Records the first object that `serve` would read differently, in addition, or not at all, as a reason to doubt results.
+    /// Warns if `serve -f`, which applies no kustomizations, would read other objects from the files than this analysis has. The
+    /// first such object is also recorded in `gaps`, which leaves `every` tests undecided.
     pub fn compare_with_serve(&mut self, texts: &Texts, options: &Options) {
         if !self.has_layout(options) {
             return;

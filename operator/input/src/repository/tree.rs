@@ -44,7 +44,7 @@ impl Tree {
         self.0.get(file).map(|source| source.name.as_str())
     }
 
-    /// Returns the documents of a file, with the namespace and the variables of a placement.
+    /// Parses the YAML documents of a file, with the namespace and the variables in `placement` applied.
     pub fn documents(&self, file: &Path, placement: &Placement) -> Vec<Value> {
         let source = self.0.get(file).filter(|it| it.text.len() <= MAX_SEARCHED_BYTES);
         let placed = source.map(|it| Placed { source: it.clone(), placement: placement.clone() });
@@ -93,7 +93,7 @@ impl Tree {
         tops.into_iter().rev().map(|top| join(top, path)).find(|folder| self.has_folder(folder))
     }
 
-    /// Works like [`Self::folder_from_top`] for the path of a file.
+    /// Finds the file that `file` names by a `path` from the top of its repository, like [`Self::folder_from_top`] for folders.
     pub fn file_from_top(&self, file: &Path, path: &str) -> Option<PathBuf> {
         let candidates = file.ancestors().skip(1).map(|top| join(top, path.trim_start_matches('/')));
         candidates.filter(|candidate| self.0.contains_key(candidate)).last()

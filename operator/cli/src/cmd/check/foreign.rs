@@ -5,7 +5,8 @@ use crate::foreign::Report;
 
 const NAME: &str = "other implementations";
 
-/// Returns the check, unless there is nothing to report. Only a setting that may protect something fails it.
+/// Returns the check of other implementations' settings, or `None` if there is nothing to report. The check fails only if a
+/// setting may keep requests out, and is otherwise a warning.
 pub fn check(Report { mut findings, unread }: Report, shows: impl Fn(&str) -> bool) -> Option<Check> {
     findings.retain(|finding| finding.is_in(&shows));
     if findings.is_empty() {

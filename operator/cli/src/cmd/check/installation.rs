@@ -73,7 +73,7 @@ fn gateway_api(input: &Input) -> Check {
         return Check::skipped(NAME, "you lack permission to get CustomResourceDefinitions");
     };
     let releases: BTreeSet<&str> = crds.values().map(String::as_str).collect();
-    // Before Gateway API v1.7, the experimental channel is treated as the standard one, so no channel is named.
+    // CRDs before Gateway API v1.7 always count as `Channel::Standard`, even if they are experimental, so no channel is shown.
     let is_older = releases.iter().any(|release| minor_version(release).is_some_and(|minor| minor < 7));
     let channel = match settings.channel {
         Channel::Experimental => ", experimental channel",

@@ -11,7 +11,8 @@ use postern_translate::workload::{GATEWAY_LABEL, pod_selector_name};
 
 use super::report::{Check, Problem};
 
-/// The conditions that are the cause of a problem.
+/// The unhealthy conditions that say what is wrong, each with its object. Those that only point to another
+/// condition are left out.
 type Causes<'s> = [(Conditions<'s>, &'s Condition)];
 
 /// Makes the checks of objects in the namespaces that are shown.
@@ -31,7 +32,7 @@ pub fn checks(input: &Input, shows: impl Fn(&str) -> bool) -> Vec<Check> {
     checks
 }
 
-/// Lists the controller of each GatewayClass. Files need not contain Postern's class.
+/// Lists the controller of each GatewayClass. A missing class of Postern is a problem only in a cluster, not in files.
 fn classes(input: &Input, causes: &Causes<'_>) -> Check {
     const NAME: &str = "GatewayClasses";
     if input.snapshot.absent_kinds.contains_key(&Kind::GatewayClass) {
@@ -87,7 +88,7 @@ fn problems(causes: &Causes<'_>, is_wanted: impl Fn(&Conditions<'_>) -> bool) ->
     wanted.map(|(of, condition)| Problem::new(subject(of), with_advice(of, condition))).collect()
 }
 
-/// Returns the message of a condition, with what to do where translation cannot know it.
+/// Returns the message of a condition. If the condition waits for an address or for pods, advice on what to check is added.
 fn with_advice(of: &Conditions<'_>, Condition { reason, message, .. }: &Condition) -> String {
     let Conditions { namespace, name, .. } = of;
     match reason.as_str() {

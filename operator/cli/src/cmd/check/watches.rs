@@ -27,7 +27,8 @@ struct Scrape {
     replicas: usize,
 }
 
-/// Reads the metrics of all running replicas through the API server. A check is skipped if it finds nothing and some cannot be read.
+/// Checks the operator by the metrics of its running replicas, which are read through the API server. A check that finds no
+/// problem counts as skipped if the metrics of some replica cannot be read.
 pub async fn check(client: &Client, operators: &[Deployment]) -> Vec<Check> {
     let mut replicas = Vec::new();
     for operator in operators {

@@ -17,7 +17,7 @@ impl Mask {
     pub fn new(variables: &Variables) -> Self {
         let mut spellings = Vec::new();
         for (name, value) in variables.iter().map(|(name, value)| (name, value.trim())) {
-            // A placeholder in angle brackets is printed as it is, not as `${NAME}`.
+            // A value is replaced with `${NAME}`, unless the name is already a placeholder in the form `<NAME>`.
             let name = if name.starts_with('<') { name.clone() } else { format!("${{{name}}}") };
             let unquoted = |quoted: String| quoted[1..quoted.len() - 1].to_owned();
             let forms = [

@@ -19,7 +19,7 @@ const UNMATCHED: &str = "requests that match no rule";
 /// The output without differences.
 pub const NO_CHANGES: &str = "no request changes its answer\n";
 
-/// One difference. Changed lines begin as in a diff, which tools color.
+/// The text of one difference. Removed and added lines begin with `-` and `+`, so that tools color them as a diff.
 pub struct Block {
     /// Why a reviewer should look at the difference.
     pub concern: Concern,
@@ -128,7 +128,8 @@ fn traffic(requests: Option<u64>) -> String {
 /// Renders a rule and its response, as in `cafe/menu rule 0: cafe/menu-v1:8080; RequestHeaderModifier: set x-team: menu`. Parts
 /// after the first are left out if the `other` version has them too.
 fn taken(Taken { by, answer }: &Taken, other: &Taken) -> String {
-    // If both versions have the same parts, only their order or their number differs, so all parts are shown.
+    // The parts are the pieces between the semicolons. If both versions have the same ones, in another order or repeated, all are
+    // shown, since the change would otherwise be invisible.
     let has_same_parts = BTreeSet::from_iter(answer) == BTreeSet::from_iter(&other.answer);
     let differs =
         |(index, part): &(usize, &String)| *index == 0 || has_same_parts || !other.answer.contains(part);
@@ -160,7 +161,8 @@ fn limit(LimitChange { name, old, new, removed, added, reach }: &LimitChange) ->
     format!("  limit {name} {verb} {}\n{}", on_listeners(reach), details(reach, &old, &new, ""))
 }
 
-/// Renders the example, the values and the rules of a change. `count` precedes the names of the rules.
+/// Renders a change's example request, its old and new values, and the rules that it affects. `count` is a text such as
+/// `3 rules: ` that precedes the names of the rules.
 fn details(reach: &Reach, old: &[String], new: &[String], count: &str) -> String {
     let text = example_lines(reach.example.as_slice()) + &changed_lines(old, new);
     let is_unused = reach.rules.is_empty() && !reach.is_for_unmatched_requests;

@@ -1,4 +1,5 @@
-//! Reads the input of `from-envoy-gateway`. Fails if an object of Envoy Gateway may be missing, since it could protect requests.
+//! Reads the input of `from-envoy-gateway`. Reading fails if it may have missed an object of Envoy Gateway, since that object
+//! could be a policy that protects requests.
 
 use std::collections::BTreeSet;
 

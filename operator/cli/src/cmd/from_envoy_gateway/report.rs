@@ -47,7 +47,8 @@ pub fn json(written: &[Written], findings: &[Finding]) -> Value {
     json!({ "objects": objects, "verdicts": Vec::from_iter(verdicts), "summary": Summary::new(findings) })
 }
 
-/// Returns the manifests. A difference from Envoy Gateway is a comment on the first object made from its source, or at the end.
+/// Returns the converted objects as YAML. Where an Envoy Gateway object is not converted exactly, a YAML comment says so: above
+/// the first object that was made from it, or at the end if none was.
 pub fn yaml(written: &[Written], findings: &[Finding]) -> Result<String, Failure> {
     let mut comments = BTreeMap::<&str, BTreeSet<String>>::new();
     for Finding { object, subject, verdict, .. } in findings.iter().filter(|it| !it.verdict.is_same()) {

@@ -9,13 +9,15 @@ use crate::views::conversion;
 /// The subject of a difference from ingress-nginx that applies to all Ingresses, and its description.
 type Difference = (&'static str, &'static str);
 
-/// What differs for routes of a Gateway that exists already. Default retries would replace those of its policies.
+/// The difference for routes that attach to a Gateway that the user already has. `from-ingress` does not write nginx's default
+/// retries for them, since those would override the retries in the Gateway's policies.
 pub(super) const OF_EXISTING_GATEWAY: Difference = (
     "default retries",
     "routes inherit `retry` from the Gateway: for nginx's three tries, set it in a TrafficPolicy there",
 );
 
-/// What differs even with `--ingress-drop-in`. The tests against nginx allow a general difference only under these subjects.
+/// The differences from ingress-nginx that remain even with `--ingress-drop-in`. The tests that compare Postern with nginx accept
+/// a difference that affects all Ingresses only if its subject is in this list.
 pub(super) const OF_DROP_IN: &[Difference] = &[
     (
         "added headers",
@@ -97,7 +99,8 @@ pub(super) const OF_DROP_IN: &[Difference] = &[
     ),
 ];
 
-/// What differs without `--ingress-drop-in`: only differences that can break a whole application. The manual lists the others.
+/// The differences for Ingresses that are served directly, without `--ingress-drop-in`. Only those that can break a whole
+/// application are reported; the manual lists the rest.
 pub(super) const OF_SERVED: &[Difference] = &[INTERNAL_REDIRECTS];
 
 /// The differences that can break a whole application, for Ingresses that are converted to routes.
@@ -132,7 +135,8 @@ pub(super) fn lines(differences: &[Difference]) -> impl Iterator<Item = String> 
         .map(|&(subject, what)| conversion::line(&"all Ingresses", subject, &Verdict::Changed(what.into())))
 }
 
-/// Sums up the differences of all Ingresses in one line, for a report in which they would hide those of this installation.
+/// Sums up the differences that apply to all Ingresses in one line. Listed in full in the report of `--controller`, they would
+/// bury the findings that are specific to the user's installation.
 pub(super) fn overview(differences: &[Difference]) -> String {
     let what = "X-Accel-Redirect is followed only within an Ingress, among others: `-o json` describes them under `ingresses.general`";
     let subject = format!("{} differences", differences.len());

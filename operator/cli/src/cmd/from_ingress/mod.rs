@@ -47,7 +47,7 @@ const OF_CONVERSION: [&str; 9] = [
     "udp_services",
 ];
 
-/// The options that shape the routes and policies that `from-ingress` prints.
+/// The options that affect only the printed routes and policies. They conflict with the modes that print none, such as `--live`.
 const OF_OBJECTS: [&str; 4] = ["class", "create_gateway", "no_defaults", "portable"];
 
 const DROP_IN: &str =
@@ -186,7 +186,8 @@ impl Args {
     }
 }
 
-/// Keeps the objects of the chosen namespace, and the policies of their backends elsewhere, which would otherwise get cleartext.
+/// Drops the converted objects outside `--namespace`. Policies for the backends of the remaining routes stay in any namespace,
+/// because without its TLS policy a backend would get cleartext.
 fn keep_shown(objects: &mut Vec<Converted>, origin: &Origin) {
     let shown = objects.iter().filter(|object| origin.shows(&key_of(&object.value).namespace));
     let backends = BTreeSet::from_iter(shown.flat_map(|object| backends_of(&object.value)));

@@ -118,7 +118,8 @@ pub fn examine(
 }
 
 impl Args {
-    /// Prints a list, and returns the command's outcome. An empty list says "nothing found" only if something was examined.
+    /// Prints the findings or the output of `--open`, and returns the command's outcome. If `list` is empty because the input had
+    /// nothing to examine, the output does not claim that nothing was found.
     fn finish(
         &self,
         input: &Input,

@@ -1,4 +1,5 @@
-//! Writes the files of `--write-tests` and `--write-verdicts`. None is overwritten: a misplaced option could take a log's name.
+//! Writes the files of `--write-tests` and `--write-verdicts`. An existing file is never overwritten: if the user forgets the
+//! option's value, the next argument is taken for it, and that may be an access log.
 
 use std::fmt;
 use std::fs::File;
@@ -18,7 +19,7 @@ pub struct NewFile<'p> {
     writer: io::Result<BufWriter<File>>,
 }
 
-/// Fails if a file exists, before a long replay would find that out.
+/// Fails if the file exists, so that the user learns this before a long replay instead of after it.
 pub fn check_new(path: &Path) -> Result<(), Failure> {
     let message =
         Message::new(format!("`{}` exists", path.display())).hint("remove it, or choose another name");

@@ -116,9 +116,10 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
 }
 
 impl Args {
-    /// Returns the request, or `None` if a connection or a datagram is asked for.
+    /// Returns the HTTP request to explain, or `None` if the user asks about a connection or a datagram.
     ///
-    /// The first argument is the URL if it is the only one. clap could tell that only if no option stood between method and URL.
+    /// The positional arguments are `[METHOD] URL`, so a single one, which clap puts into `method`, is the URL. clap's own
+    /// support for an optional first argument works only if no option stands between the two.
     fn request(&self) -> Result<Option<ExplainRequest>, Failure> {
         let usage = |fact| Failure::Usage(Message::new(fact));
         let (method, url) = match (&self.method, &self.url) {

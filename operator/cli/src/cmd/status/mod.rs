@@ -111,7 +111,8 @@ impl Args {
         postern_output::print(self.output, list, text)
     }
 
-    /// Renders the conditions. For folders, "does not exist" becomes "is not in the input": the cluster can have more objects.
+    /// Renders the conditions. If the input has a folder, a message's "does not exist" is reworded to "is not in the input",
+    /// because the cluster that the folder is deployed to can have the object.
     fn text(&self, input: &Input, problems: &[Finding], foreign: &[foreign::Finding]) -> String {
         let text = self.conditions(input, problems, foreign);
         if !self.origin.files().filename.iter().any(|path| path.is_dir()) {

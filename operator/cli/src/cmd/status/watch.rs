@@ -51,7 +51,7 @@ fn follow_cluster(connection: &Connection, printer: &mut Printer<'_>) -> Result<
 /// Prints the status only if it differs from what was printed last.
 struct Printer<'a> {
     args: &'a Args,
-    /// The last text, and the statuses if they are printed in full.
+    /// The text that was printed last, with the statuses if the output is JSON or YAML, which shows more of them than the text.
     printed: Option<(String, Option<Statuses>)>,
     warning: Option<Notice>,
 }

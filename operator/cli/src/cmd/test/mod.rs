@@ -94,7 +94,7 @@ struct Report {
     covered: Vec<String>,
     /// The rules that no test covers.
     uncovered: Vec<String>,
-    /// Whether any test is a single request. Otherwise no rule is listed as covered.
+    /// Whether there is a test of a single request, as opposed to only `every` tests. Coverage of rules is reported only then.
     #[serde(skip)]
     has_requests: bool,
 }
@@ -170,7 +170,8 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     Ok(Verdict::of(&input, input.has_errors || report.failed().next().is_some()))
 }
 
-/// Returns the error for a file that is not a list of tests. A wildcard after `-f` leaves manifests among the tests.
+/// Returns the error for a file that is not a list of tests. Often it is a manifest: the shell expands `-f *.yaml` to several
+/// files, and all but the first are taken for tests.
 fn not_tests(file: &str, text: &str, error: &str) -> Failure {
     let hint = if text.contains("apiVersion") {
         format!("this looks like a manifest: put -f before each one, as in `-f {file}`")
@@ -224,7 +225,8 @@ fn rules(input: &Input) -> BTreeSet<String> {
 }
 
 impl Outcome {
-    /// Returns a command that sends the counterexample to a part of an `every` test, with further conditions as a shell comment.
+    /// Returns a command that sends a request which refutes `part`, a field of an `every` test's `expect`. Conditions that the
+    /// request must also meet follow as a shell comment.
     fn command(&self, part: &str) -> Option<String> {
         let Counterexample { command, conditions, .. } =
             self.counterexamples.iter().find(|example| example.part == part)?;

@@ -24,7 +24,7 @@ pub struct Subject {
     pub name: String,
     /// The name of the older version, if there is one.
     pub against: Option<String>,
-    /// Whether edits of some of the manifests are not followed.
+    /// Whether some manifests are read only once, as from standard input or a Git revision, so that the page misses their edits.
     pub is_read_once: bool,
 }
 

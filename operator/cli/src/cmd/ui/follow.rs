@@ -16,7 +16,8 @@ use super::board::Board;
 use super::model::{Model, Reports};
 use crate::foreign;
 
-/// How long the page keeps a cluster's snapshot while its routing stays the same. `lint` also looks at other objects.
+/// How often the page gets a cluster's objects even if routing and statuses are unchanged. The findings of `lint` also depend on
+/// objects that change neither.
 const REFRESH: Duration = Duration::from_secs(30);
 
 /// Reads the files or the cluster that the page shows.

@@ -103,14 +103,15 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
 }
 
 impl Args {
-    /// Prepares to read what the command line names, and names the older version. Fails if the options do not go together.
+    /// Returns a reader for the files or the cluster of the command line, and the name of the older version to compare with, if
+    /// any. Fails if the options do not go together.
     fn reader(&self) -> Result<(Reader, Option<String>), Failure> {
         let Self { files, against, access, .. } = self;
         let usage = |fact, hint| Err(Failure::Usage(Message::new(fact).hint(hint)));
         if files.is_empty() && !against.is_empty() {
             return usage("--against compares two versions of manifests", "add the newer one with -f or -k");
         }
-        // The plugin of kubectl needs no option to read a cluster.
+        // Run as `kubectl postern`, the command reads the cluster if no files are given, even without `--cluster`.
         if self.cluster || files.is_empty() {
             files.options.refuse_for_cluster(!files.is_empty())?;
             let connection = access.connect_for(&files.options.ingresses)?;

@@ -19,7 +19,7 @@ use crate::views::undecided;
 pub struct Model {
     /// The objects and their translation, with only the Gateways that are shown.
     pub input: Arc<Input>,
-    /// The objects with all Gateways, because `lint` also has findings about the routes on a Gateway of another namespace.
+    /// Like `input`, but not narrowed to `--namespace`: `lint` also checks routes that attach to another namespace's Gateway.
     pub whole: Arc<Input>,
     /// The older version that the objects are compared with.
     pub before: Option<Input>,
@@ -29,7 +29,8 @@ pub struct Model {
     pub outdated: Vec<Notice>,
     /// The value of `--namespace`.
     pub namespace: Option<String>,
-    /// The settings of other implementations in a cluster. Those in files are found on demand.
+    /// The findings about policies and annotations of other Gateway API implementations in a cluster. For files this is `None`,
+    /// and the findings are computed when the page asks for them.
     pub foreign: Option<Vec<foreign::Finding>>,
     /// The local addresses of each Gateway, if `serve` shows the page.
     pub bound: BTreeMap<ObjectKey, BoundPorts>,
@@ -62,7 +63,7 @@ impl Model {
         self.namespace.as_deref().is_none_or(|only| namespace == only)
     }
 
-    /// Returns why a version has nothing to examine among what is shown.
+    /// Returns a notice if `version` has nothing that the page could examine, such as no Gateway in the namespace that is shown.
     pub fn unexamined(&self, version: &Input, needs: Needs) -> Option<Notice> {
         unexamined(version, needs, self.namespace.as_deref()).map(|it| it.into_failure().into())
     }
@@ -99,7 +100,7 @@ pub struct Reports {
 }
 
 impl Reports {
-    /// Collects the messages of loaders, and the `outdated` of loaded files.
+    /// Collects the messages from loading. `outdated` has warnings about files whose current content is not what the page shows.
     pub fn new(notices: Vec<Notice>, outdated: &[String]) -> Self {
         Self { notices, outdated: outdated.iter().map(Notice::warning).collect() }
     }

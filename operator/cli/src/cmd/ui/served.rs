@@ -15,7 +15,8 @@ use super::model::{Model, Reports};
 use super::server;
 use super::traffic::{INTERVAL, Scrape, Traffic};
 
-/// The page before anything is served. It has to exist first, because data planes get their access log when they start.
+/// The state of the web page before `serve` starts its data planes. It has to exist first, because a data plane is told at its
+/// start where to send its access log.
 pub struct Prepared {
     name: String,
     traffic: Arc<Traffic>,
@@ -44,7 +45,8 @@ impl Prepared {
         gateways: Arc<Mutex<DataPlanes>>,
     ) -> Result<(Page, String), Failure> {
         let Self { name, traffic } = self;
-        // Whatever the files are now, the page shows what is served.
+        // The page does not read files itself but shows what `serve` has loaded, so it need not warn of files that are
+        // read only once.
         let subject = Subject { name, against: None, is_read_once: false };
         let board = Arc::new(Board::new(subject, model(first), Some(Arc::clone(&traffic))));
         let url = server::start(port, "--ui-port", Arc::clone(&board)).await?;
@@ -69,7 +71,7 @@ impl Page {
 
 fn model(Served { mut input, lines, outdated, bound }: Served) -> Model {
     if input.snapshot.settings.annotations.is_some() {
-        // This adds the policies that are generated from Ingress annotations, which the page's explanations refer to.
+        // The call is made for its side effect: it adds the policies that Ingress annotations generate, which the page refers to.
         ingresses::translate(&mut input.snapshot);
     }
     Model { bound, ..Model::new(input, None, Reports::new(lines, &outdated), None) }

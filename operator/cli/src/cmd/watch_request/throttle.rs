@@ -18,7 +18,8 @@ impl Throttle {
         Self { rate, second: None, admitted: 0, skipped: 0 }
     }
 
-    /// Admits a request, and returns how many were skipped before it. Returns `None` for one that is skipped itself.
+    /// Returns `None` if a request exceeds the rate and is not shown. Otherwise returns how many were skipped since
+    /// the last shown.
     pub fn admit(&mut self, now: Instant) -> Option<u64> {
         if self.second.is_none_or(|second| now.duration_since(second) >= Duration::from_secs(1)) {
             (self.second, self.admitted) = (Some(now), 0);

@@ -48,8 +48,8 @@ impl Layout<'_> {
 }
 
 impl Walk<'_> {
-    /// Deploys the files of a folder with the `settings` of Flux or Argo CD. Without a build, only the objects of their components
-    /// are added.
+    /// Follows the files of a folder that Flux or Argo CD deploys with further Kustomize `settings`, such as patches. If
+    /// Kustomize is not run, the components in `settings` are followed too, and the settings are recorded as not applied.
     pub(super) fn deploy(
         &mut self,
         file: &Path,
@@ -77,7 +77,8 @@ impl Walk<'_> {
         }
     }
 
-    /// Records Kustomize settings that were not applied to their `members`, which are files or folders, since nothing was built.
+    /// Records Kustomize settings that were not applied because Kustomize was not run. `members` are the files or folders that
+    /// the settings apply to; `None` if they may apply to any file.
     pub(super) fn leave_unbuilt(
         &mut self,
         file: &Path,
@@ -100,7 +101,7 @@ impl Walk<'_> {
         });
     }
 
-    /// Builds a kustomization, and returns whether that has worked.
+    /// Builds a kustomization without settings of Flux or Argo CD, and returns whether that has worked. A component is not built.
     pub(super) fn build_alone(&mut self, file: &Path, context: &Context) -> bool {
         !self.tree.text(file).is_some_and(is_component)
             && self.build(&[file.to_owned()], &Overlay::default(), context)

@@ -28,7 +28,8 @@ const MAX_CHAIN: usize = 64;
 
 /// The fields of a kustomization that list manifests and other kustomizations.
 const RESOURCES: [&str; 3] = ["bases", "components", "resources"];
-/// The fields of a kustomization that list files which are not deployed, by their paths or in the field `path`.
+/// The fields of a kustomization that list files which Kustomize reads but does not deploy, such as patches. An entry is a path,
+/// or an object with a field `path`.
 const INPUTS: [&str; 7] = [
     "configurations",
     "generators",
@@ -49,7 +50,7 @@ pub struct Layout<'a> {
 #[derive(Clone, Default, Eq, Ord, PartialEq, PartialOrd)]
 struct Context {
     placement: Placement,
-    /// The variables that a parent's patch gives to the Flux Kustomizations in the file.
+    /// The `postBuild` variables that the Flux Kustomization which deploys this file patches into the Kustomizations in the file.
     for_children: Option<Arc<Substitution>>,
     /// Whether a Kustomize replacement sets the `targetNamespace` of the file's Flux Kustomizations to their own namespace.
     targets_own_namespace: bool,
@@ -87,8 +88,8 @@ struct Walk<'a> {
     inputs: BTreeSet<PathBuf>,
     /// The folders of the files that kustomizations list. The other files in them are not deployed.
     listed_folders: BTreeSet<PathBuf>,
-    /// The folders that Flux or Argo CD deploy, including those of Flux's kustomizations. A file in such a folder that nothing
-    /// lists is not deployed.
+    /// The folders whose deployed files are all known: plain folders that Flux or Argo CD deploy, and the folders of the
+    /// kustomizations that Flux builds. Any other file in such a folder is not deployed.
     closed_folders: BTreeSet<PathBuf>,
     /// Whether kustomizations are built.
     builds: bool,
@@ -246,7 +247,8 @@ impl<'a> Walk<'a> {
         self.files_of(path).iter().for_each(|file| self.file(file, context));
     }
 
-    /// Returns the files that a path deploys. Without a kustomization, Flux takes a folder's files and the kustomizations below.
+    /// Returns the files that deploying a path starts from: the file itself, or a folder's kustomization. For a folder without
+    /// one, these are all files below it, as in Flux, except that a subfolder with a kustomization contributes only that file.
     fn files_of(&mut self, path: &Path) -> Vec<PathBuf> {
         let tree = self.tree;
         if let Some(file) = tree.text(path).map(|_| path.to_owned()).or_else(|| tree.kustomization(path)) {
@@ -387,7 +389,8 @@ impl<'a> Walk<'a> {
         }
         let Some(folder) = spec["path"].as_str().and_then(|path| self.tree.folder_from_top(file, path))
         else {
-            // The Kustomization may deploy the top of this repository, or another one that is part of the input.
+            // `spec.path` names no folder of the input. It may be the top of this repository or of another one in the input, so
+            // the Kustomization's settings are recorded as possibly applying to any file.
             return self.leave_unbuilt(
                 file,
                 Overlay::new(spec, file).settings.into(),

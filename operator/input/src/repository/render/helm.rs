@@ -43,7 +43,7 @@ pub struct Release {
 }
 
 impl Chart {
-    /// Returns the chart of a name in a repository or registry. The name is empty if the URL includes it.
+    /// Returns the chart `name` in the Helm repository or OCI registry at `url`. `name` is empty if the URL already includes it.
     pub fn remote(url: &str, name: &str, version: &str) -> Result<Self, Unrendered> {
         let (name, repository) = match url.split_once("://") {
             Some(("oci", _)) if name.is_empty() => (url.to_owned(), None),

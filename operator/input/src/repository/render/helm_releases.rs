@@ -89,7 +89,7 @@ fn values_files(
     ))
 }
 
-/// Reads the `spec` of an OCIRepository, of a HelmChart, or of the template for one.
+/// Returns the chart that a `spec` names: that of an OCIRepository, of a HelmChart, or the `chart.spec` of a HelmRelease.
 fn chart(surroundings: &Surroundings<'_>, owner: &Document, spec: &Value) -> Result<Chart, Unrendered> {
     let name = text(spec.get("url").unwrap_or(&spec["chart"]));
     if let Some(given) = surroundings.given_chart(name) {

@@ -24,7 +24,7 @@ use crate::file::io_message;
 use crate::location::location;
 use crate::options::Options;
 
-/// The text between the file and the release in the name under which messages show a release's output.
+/// The separator with which messages name the output of a Helm release after its file, as in `apps/shop.yaml (release shop)`.
 pub const RELEASE: &str = " (release ";
 /// The most releases of one input. Charts can install further releases without end.
 const MAX_RELEASES: usize = 2000;

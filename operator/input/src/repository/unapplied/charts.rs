@@ -27,7 +27,7 @@ pub(super) fn find(search: &Search<'_>) -> Vec<Located> {
         BTreeSet::from_iter(files.map(|file| file.origin.source.as_str()))
     };
     let (mut found, mut charts) = (Vec::new(), BTreeMap::new());
-    // `--root` does not deploy the templates of a chart, but a release that it deploys can install them.
+    // With `--root`, a chart's templates are skipped as `Elsewhere`, but a release below the root can still install them.
     let (templates, elsewhere) = (skipped(Skip::Template), skipped(Skip::Elsewhere));
     for name in templates.iter().chain(&elsewhere) {
         let file = location(Path::new(name));
@@ -108,7 +108,8 @@ pub(super) fn is_key_of_routes(key: &str) -> bool {
     ["httpRoute", "parentRefs", "route"].iter().any(|usual| key.eq_ignore_ascii_case(usual))
 }
 
-/// Returns whether values suggest routing objects: they turn on a route or an Ingress, name a Gateway, or have a whole object.
+/// Returns whether Helm values suggest that their chart creates routing objects: the values turn on a route or an Ingress, name a
+/// Gateway, or embed a whole routing object.
 fn has_sign(search: &Search<'_>, value: &Value) -> bool {
     let is_gateway =
         |name: &String| search.reading.loaded.objects.gateways.keys().any(|key| key.name == *name);

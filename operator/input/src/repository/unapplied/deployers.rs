@@ -12,14 +12,14 @@ use super::{Search, charts, digest, is_blank, values, without_pods};
 use crate::repository::argo;
 use crate::repository::documents::Document;
 
-/// The examination of one object of Flux or Argo CD that deploys others.
+/// The state for finding the unapplied fields of one Flux or Argo CD object that deploys other objects, such as a HelmRelease.
 pub(super) struct Deployer<'a> {
     pub search: &'a Search<'a>,
     pub document: &'a Document,
     pub fields: &'static Fields,
-    /// The object's name and the paths that it deploys. Either identifies the object in another version of the repository.
+    /// The object's name and the paths that it deploys. `diff` recognizes the object in another version by any one of them.
     pub names: Vec<String>,
-    /// How far the effect of a field that is not applied can reach.
+    /// What an unapplied field of this object can do: `Adds` if the object may deploy routes, and otherwise `Unknown`.
     pub reach: Reach,
     pub folders: &'a mut Folders,
     pub gaps: &'a mut Vec<Gap>,
@@ -72,7 +72,7 @@ impl Deployer<'_> {
             "ApplicationSet" => {
                 self.spec(spec);
                 let templates = words::fields(&spec["generators"], "template").into_iter();
-                // Argo CD exports a generator with a template of empty strings.
+                // Manifests that are exported from Argo CD have a generator `template` of only empty strings, which sets nothing.
                 for template in templates.filter(|template| !is_blank(template)) {
                     self.unapplied("spec.generators.template", template);
                 }
@@ -100,7 +100,8 @@ impl Deployer<'_> {
         let (tree, file) = (&self.search.tree, self.document.file());
         for source in argo::sources(application) {
             let is_chart = argo::is_chart(tree, &file, source);
-            // Without `--render`, a chart that may have routes is already reported as unrendered.
+            // Unfilled `{{...}}` in a chart's source mostly needs no report without `--render`, because a chart that may have
+            // routes is then already reported as unrendered.
             let matters = !is_chart
                 || text(&source["path"]).contains("{{")
                 || self.search.options.render && self.reach == Reach::Adds;
@@ -130,7 +131,7 @@ impl Deployer<'_> {
         }
     }
 
-    /// Records the fields of a `spec` that Postern does not know, and those that matter only if they differ between versions.
+    /// Records the fields of a `spec` that Postern does not know, and passes those that only `diff` cares about to `compare`.
     pub fn spec(&mut self, spec: &Value) {
         let set = self.fields.set_in(spec);
         for (path, _, value) in set.iter().filter(|(_, effect, _)| *effect == Effect::Unknown) {
@@ -149,7 +150,8 @@ impl Deployer<'_> {
         let (search, document) = (self.search, self.document);
         for reference in items(&document.value["spec"]["valuesFrom"]) {
             let is_read = values::of_reference(search, &document.value, reference).is_some();
-            // An unread value with a `targetPath` can be harmless, because the path shows whether it is about routes.
+            // If nothing suggests that the release has routes, an entry is harmless if it was read or has a `targetPath`. That
+            // path shows what the entry sets, even if its value is unknown.
             let is_harmless = self.reach != Reach::Adds && (is_read || reference.get("targetPath").is_some());
             if is_harmless || is_read && !(search.options.render && reference["kind"] == Kind::Secret) {
                 continue;
@@ -171,13 +173,13 @@ impl Deployer<'_> {
         self.note(self.reach, field, "is not applied", self.fields.hint, value);
     }
 
-    /// Records that a field was not applied, and that it may change any deployed object.
+    /// Records that a field was not applied and may change any deployed object. `predicate` follows its name in the message.
     pub fn note(&mut self, reach: Reach, field: &str, predicate: &str, hint: &'static str, content: &Value) {
         let gap = Gap::new(reach, format!("{} {predicate}", self.describe(field)), hint);
         self.gaps.push(Gap { digest: Some(digest((field, content, &self.names))), is_wide: true, ..gap });
     }
 
-    /// Records a field below `spec` that matters only if another version has another value.
+    /// Records the value of a field below `spec`, such as `suspend`, so that `diff` warns if two versions have different values.
     pub fn compare(&mut self, field: &str, value: &Value) {
         let fact = format!(
             "{} has changed, so that other objects may be deployed",

@@ -84,7 +84,8 @@ impl Step<'_> {
             return;
         }
         if search.tree.has_folder(&file) {
-            // The folder's kustomization has a file name that is not read, such as `Kustomization`, so it may change anything.
+            // The folder has no kustomization that Postern reads. It may have one named `Kustomization`, which could
+            // change anything.
             self.change_all([Patch::of_all(Value::Null)]);
         } else {
             self.note_missing(&path.into());
@@ -121,7 +122,8 @@ impl Step<'_> {
         if !services.is_empty() {
             self.note(Reach::Details, pairs);
         }
-        // A new label reaches both selectors and pods, but a new value for an existing label can merge two applications.
+        // Kustomize adds a new label to both selectors and pods, so a Service keeps its pods. But overwriting a label that the
+        // selector already has can make the Service select the pods of another application too.
         services.retain(|service| {
             let service = self.object(service);
             let mut labels = pairs.as_object().into_iter().flatten();
@@ -190,7 +192,8 @@ impl Step<'_> {
         }
     }
 
-    /// Examines files that extend other fields of a kustomization, such as `namespace` and `images`, to further kinds and paths.
+    /// Examines an entry of `configurations`, `crds` or `openapi`. Such files make Kustomize apply settings such as `namespace`
+    /// and `images` to further kinds and fields.
     fn schema(&mut self, entry: &Value) {
         let documents = self.load(entry);
         if documents.is_empty() && entry.get("version").is_none() {

@@ -35,16 +35,17 @@ const USUAL: [&str; 3] = ["enabled", "merge", "override"];
 const SKIPS_FILE: &str = "+argocd:skip-file-rendering";
 const LEFT_OUT: &str = "--exclude the files that it leaves out";
 
-/// The facts about deployed folders that are collected from all Flux and Argo CD objects.
+/// What all Flux and Argo CD objects together say about the deployed folders, for finding files that are read but not deployed.
 #[derive(Default)]
 pub(super) struct Folders {
-    /// Whether a Flux or Argo CD object may deploy files that the module `layout` has not followed.
+    /// Whether a Flux or Argo CD object deploys files that cannot be determined, so that any file of the input may be deployed.
     pub may_be_any: bool,
     /// The top folders of the repositories that Flux deploys from.
     tops: BTreeSet<PathBuf>,
     /// The folders of the charts that Flux deploys from Git repositories.
     charts: BTreeSet<PathBuf>,
-    /// How messages name each ignore list of a source, by the folder that the list applies to and its text.
+    /// The ignore lists of Flux sources. The key is the folder that a list applies to and the list's text. The value is its name
+    /// in messages, such as "a `.sourceignore`".
     ignores: BTreeMap<(PathBuf, String), String>,
 }
 
@@ -131,8 +132,9 @@ impl Deployer<'_> {
         self.note(Reach::Adds, field, &format!("may leave out `{path}`"), LEFT_OUT, &path.as_str().into());
     }
 
-    /// Records the files with access or rate limit policies that a Flux or Argo CD object for a whole repository skips, unless
-    /// another deploys them. The module `layout` follows only paths below the top folder, so it does not notice these files.
+    /// For a Flux or Argo CD object that deploys the `top` folder of a repository, records the files with an
+    /// AccessPolicy or RateLimitPolicy that it skips and nothing else deploys. The module `layout` does not follow top
+    /// folders, so it misses these.
     fn left_out_of_top(&mut self, field: &str, top: &Path, is_taken: impl Fn(&Path) -> bool) {
         let search = self.search;
         let deployed = deployed_files(search);
@@ -147,7 +149,8 @@ impl Deployer<'_> {
         }
     }
 
-    /// Records a hidden manifest, or a kustomization under a name that Postern does not read, in a folder of plain manifests.
+    /// Records a file in a deployed folder that Postern skips for its name: a hidden manifest or kustomization, or
+    /// `Kustomization`.
     fn unread_manifest(&mut self, field: &str, folder: &Path, file: &Path) {
         let is_hidden = file.strip_prefix(folder).is_ok_and(|path| path.iter().any(is_hidden));
         if file.ends_with("Kustomization") || is_hidden && is_kustomization(file) {
@@ -168,7 +171,7 @@ impl Deployer<'_> {
     }
 }
 
-/// Returns whether the overrides of a source only choose images, like those that the Argo CD Image Updater writes.
+/// Returns whether the text of an `.argocd-source.yaml` sets only fields about pods, such as the Argo CD Image Updater's images.
 fn sets_only_pods(overrides: &str) -> bool {
     let is_of_pods =
         |parameter: &Value| text(&parameter["name"]).split('.').any(|key| OF_PODS.contains(&key));
@@ -287,7 +290,8 @@ fn unreached(search: &Search<'_>) -> Vec<Gap> {
         let file = location(Path::new(&origin.source));
         let is_reached = deployed.contains(&file) || origin.source.contains(RELEASE);
         if is_routing(kind.as_str()) && !is_reached && folders.iter().any(|folder| file.starts_with(folder)) {
-            // An `every` test must not pass because of an AccessPolicy or RateLimitPolicy that may not be deployed.
+            // An AccessPolicy or RateLimitPolicy that may not be deployed must not make an `every` test pass. `Reach::Unknown`
+            // leaves such tests undecided.
             let reach = if GUARD_KINDS.contains(kind) { Reach::Unknown } else { Reach::Details };
             let fact = format!("neither Flux nor Argo CD deploys {kind} {} at {origin}", object_name(key));
             gaps.push(Gap { digest: Some(digest(name)), ..Gap::new(reach, fact, HINT) });

@@ -3,7 +3,8 @@
 use postern_convert::json::text;
 use serde_json::Value;
 
-/// The known fields of one kind. Each is a path below `spec` without the positions in lists, and includes all below it.
+/// The known fields of one Flux or Argo CD kind. A field is written as its path below `spec` without list indexes, such as
+/// `valuesFrom.name`, and includes all fields below it.
 pub(super) struct Fields {
     kind: &'static str,
     group: &'static str,
@@ -11,7 +12,8 @@ pub(super) struct Fields {
     pub hint: &'static str,
     /// The fields that the module `layout` or `--render` apply, or that other code reports as not applied.
     applied: &'static str,
-    /// The fields that say whether and where objects are deployed. Commands judge the files, so only changes of these matter.
+    /// The fields that say whether and to which cluster objects are deployed, such as `suspend`. Commands examine the files
+    /// wherever those end up, so these fields matter only to `diff`, when they change.
     compared: &'static str,
     /// The fields that change no object, in groups with one reason each.
     harmless: &'static [&'static str],
@@ -99,7 +101,8 @@ pub(super) const APPLICATION: Fields = Fields {
     harmless: &[
         // What Argo CD shows and permits, and when it applies the objects.
         "info project revisionHistoryLimit source.name syncPolicy.automated syncPolicy.retry syncPolicy.syncOptions",
-        // Whether Helm or Kustomize fails, and with which credentials. Missing components and Jsonnet are reported separately.
+        // Settings that decide only whether Helm or Kustomize succeeds, such as credentials. Missing components and Jsonnet are
+        // reported separately.
         "source.directory.jsonnet source.helm.passCredentials source.helm.skipSchemaValidation source.helm.version \
          source.kustomize.forceCommonAnnotations source.kustomize.forceCommonLabels source.kustomize.ignoreMissingComponents \
          source.kustomize.version",
@@ -123,7 +126,8 @@ pub(super) const APPLICATION_SET: Fields = Fields {
     harmless: &[
         // When Applications are updated, and what happens to them afterwards.
         "generators.git.requeueAfterSeconds preservedFields strategy syncPolicy",
-        // Whether a template fails. A generator's selector is reported separately.
+        // Settings that decide only whether a template fails, or that concern a generator's `selector`, which is
+        // reported separately.
         "applyNestedSelectors goTemplateOptions",
     ],
 };
@@ -144,12 +148,12 @@ impl Fields {
         Self::of_deployers().chain([&SOURCE]).map(|fields| (fields.kind, fields))
     }
 
-    /// Returns the paths of the fields that matter only if they differ between two versions.
+    /// Returns the paths of the fields, such as `suspend`, that matter only if `diff` finds different values in two versions.
     pub fn compared(&self) -> impl Iterator<Item = &'static str> {
         self.compared.split_whitespace()
     }
 
-    /// Returns how a field counts, or `None` if that depends on the fields below it.
+    /// Returns how the field at `path` is treated, or `None` if only fields below it are listed, as for `source.helm`.
     pub fn effect(&self, path: &str) -> Option<Effect> {
         let harmless = self.harmless.iter().map(|paths| (*paths, Effect::Harmless));
         let lists =
@@ -175,7 +179,7 @@ impl Fields {
         set.map(|(path, _, value)| Value::from_iter([(path, value.clone())])).collect()
     }
 
-    /// Returns the fields that a `spec` sets, each with its path.
+    /// Returns the fields that a `spec` sets, each with its path, how it is treated, and its value.
     pub fn set_in<'v>(&self, spec: &'v Value) -> Vec<(String, Effect, &'v Value)> {
         let (mut found, mut pending) = (Vec::new(), vec![(String::new(), spec)]);
         while let Some((path, value)) = pending.pop() {

@@ -18,11 +18,12 @@ use super::used::{self, is_routing};
 use super::{RENDER, Search, digest, without_pods};
 use crate::repository::tree::is_kustomization;
 
-/// The work limit for all kustomizations, in looks at files and objects. The rest is reported as a whole as not applied.
+/// The work limit for examining all kustomizations, where checking one file or object is one look. Beyond the limit, a single
+/// message reports the remaining kustomizations as not applied.
 const MAX_LOOKS: usize = 5_000_000;
-/// The cost of serializing an object, in the units of `MAX_LOOKS`.
+/// How much serializing one object counts towards the work limit `MAX_LOOKS`.
 const LOOKS_OF_OBJECT: usize = 20;
-/// The cost of parsing a file, in the units of `MAX_LOOKS`.
+/// How much parsing one file counts towards the work limit `MAX_LOOKS`.
 const LOOKS_OF_FILE: usize = 100;
 
 /// The kinds that deploy other files.
@@ -62,17 +63,18 @@ pub(super) struct Step<'a> {
     gaps: &'a mut Vec<Gap>,
 }
 
-/// What a kustomization and its components apply to.
+/// The files that a kustomization and its components apply to, with the namespace and the variables that they get.
 struct Scope<'a> {
     files: BTreeSet<&'a Path>,
-    /// The included files with Helm releases or Ingresses that are already reported as unread.
+    /// The files with Helm releases that were not rendered or Ingresses that were skipped. They are already reported as unread.
     unread: Vec<&'a Path>,
     placement: &'a Placement,
     looks: &'a Cell<usize>,
 }
 
 impl Scope<'_> {
-    /// Leaves out the copies of a file's objects that other overlays put into other namespaces.
+    /// Returns those of a file's `objects` that belong to this kustomization. A base that several overlays include is loaded once
+    /// for each overlay's namespace, and the copies in the other namespaces are left out.
     fn own<'n>(&self, objects: &'n [ObjectRef]) -> impl Iterator<Item = &'n ObjectRef> {
         let place =
             |(kind, key): &'n ObjectRef| if *kind == Kind::Namespace { &key.name } else { &key.namespace };
@@ -81,7 +83,7 @@ impl Scope<'_> {
         objects.iter().filter(move |name| place(name).is_empty() || own.is_none_or(|own| own == place(name)))
     }
 
-    /// Counts work, and returns whether it is within the limit.
+    /// Adds `looks` to the work done so far, and returns whether the total is still within `MAX_LOOKS`.
     fn admits(&self, looks: usize) -> bool {
         self.looks.set(self.looks.get().saturating_add(looks));
         self.looks.get() <= MAX_LOOKS
@@ -204,14 +206,14 @@ impl<'a> Step<'a> {
             && workloads.any(|it| patch.may_select(&it.kind, &it.key.name))
     }
 
-    /// Records that a patch changes objects.
+    /// Records that a patch which Postern has not applied can change the `reached` objects.
     pub fn change(&mut self, patch: &Patch, reached: &[&ObjectRef]) {
         let Some((kind, key)) = reached.first() else { return };
         let mut gap = self.gap(Reach::Changes, &patch.content);
         gap.fact += &format!(", and can change {kind} {}", object_name(key));
         let objects = Vec::from_iter(reached.iter().map(|name| self.object(name)));
         reached.iter().for_each(|name| used::add_to(&mut gap, name, &self.search.reading.loaded.objects));
-        // The order of the patches of one object matters.
+        // Reordering the patches of one object can change the result, so the hash includes that of the object's previous patch.
         let earlier = self.gaps.iter().rfind(|other| !other.objects.is_disjoint(&gap.objects));
         let content = (gap.digest, patch, reached, earlier.map(|other| other.digest));
         gap.digest = gap.digest.and(Some(digest(content)));
@@ -229,7 +231,8 @@ impl<'a> Step<'a> {
         let name = text(source.get("name").unwrap_or(&source["kind"]));
         let mut content = vec![patch.content];
         for file in self.scope.files.iter().copied().chain([&*self.layer.file]) {
-            // A kustomization may generate or patch the object that the replacement copies from.
+            // Every kustomization is searched, since it may generate or patch the object that a Kustomize
+            // replacement copies from.
             let may_have =
                 is_kustomization(file) || self.search.tree.text(file).is_some_and(|text| text.contains(name));
             if may_have && self.scope.admits(LOOKS_OF_FILE) {
@@ -240,7 +243,7 @@ impl<'a> Step<'a> {
         self.change(&Patch { content: if_known(content.into()), ..patch }, reached);
     }
 
-    /// Records what a patch does to objects that are not loaded: those of Flux and Argo CD, and Ingresses that were skipped.
+    /// Records what a patch may do to objects that are not translated: Flux and Argo CD objects, and Ingresses that were skipped.
     pub fn change_unread(&mut self, patch: &Patch) {
         let content = json!([patch.target, without_pods(&patch.content)]);
         let names = |kind: &&str| !patch.target["kind"].is_null() && patch.may_select_kind(kind);
@@ -253,7 +256,8 @@ impl<'a> Step<'a> {
             patch.may_select_kind("Ingress")
                 && patch.paths.iter().any(|path| self.search.used().reads(Kind::Ingress, path))
         };
-        // A patch of a HelmRelease's chart or values matters only if the release is itself reported as unrendered.
+        // Patches of a HelmRelease's chart or values do not count here. The last branch below records them, but only if the
+        // release is itself reported as unrendered.
         let writes_unread = |kind: &str, fields: &Fields| {
             let mut paths = patch.paths.iter().filter_map(|path| path.strip_prefix(&["spec".to_owned()]));
             paths.any(|path| match fields.effect(&path.join(".")) {
@@ -277,7 +281,8 @@ impl<'a> Step<'a> {
         }
     }
 
-    /// Records unapplied content that may go into an unread release or Ingress, if the file of such an object contains `mark`.
+    /// Records the current field as not applied, if it may affect an unrendered Helm release or a skipped Ingress. That is
+    /// assumed if the kustomization includes a file with such an object, and the file's text contains `mark`.
     pub fn note_if_unread(&mut self, content: &Value, mark: &str) {
         if self
             .scope
@@ -289,24 +294,25 @@ impl<'a> Step<'a> {
         }
     }
 
-    /// Records that the current field is not applied, without knowing which objects it changes.
+    /// Records that the kustomization field being examined is not applied, without saying which objects it would change.
     pub fn note(&mut self, reach: Reach, content: &Value) {
         self.gaps.push(self.gap(reach, content));
     }
 
-    /// Records an entry whose objects are not in the input.
+    /// Records that an entry of a kustomization, such as a URL in `resources`, adds objects that are not in the input.
     pub fn note_missing(&mut self, entry: &Value) {
         let mut gap = self.gap(Reach::Adds, entry);
         gap.fact += " in full, since it has objects from outside the input";
         if !self.search.options.render {
             gap.hint = "add --render, or --exclude the entry as it is written if it has no routes";
         }
-        // The parts of a path or URL name no objects.
+        // `words` is for the names of objects and hosts that the entry mentions. The segments of a path or URL are no such names.
         gap.words.clear();
         self.gaps.push(gap);
     }
 
-    /// Reports the current field as not applied. A `content` of null could not be read, so it may differ between two versions.
+    /// Describes the kustomization field being examined as not applied. `content` is the field's value, or null if that could not
+    /// be read, in which case `diff` assumes that it may have changed.
     fn gap(&self, reach: Reach, content: &Value) -> Gap {
         let file = &self.layer.file;
         let name = self.search.tree.name(file).map_or_else(|| file.display().to_string(), String::from);
@@ -321,7 +327,8 @@ impl<'a> Step<'a> {
     }
 }
 
-/// Returns `content`, or null if it has a generator that reads files, since those files are mostly not part of the input.
+/// Returns `content`, or null (unknown) if it has a ConfigMap or Secret generator with `envs` or `files`. Such files are usually
+/// not manifests, so they were not read.
 pub(super) fn if_known(content: Value) -> Value {
     let is_known = ["envs", "files"].iter().all(|field| words::fields(&content, field).is_empty());
     if is_known { content } else { Value::Null }

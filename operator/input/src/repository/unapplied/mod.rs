@@ -125,12 +125,13 @@ impl<'a> Search<'a> {
         self.tree.documents(file, &Placement::default())
     }
 
-    /// Returns a value of a file and the documents of the files that it names, without the fields about pods.
+    /// Returns a list of `value`, which is part of `file`, and of the documents in the YAML and JSON files that its strings name.
+    /// Fields about pods, such as `image`, are left out.
     fn with_files(&self, file: &Path, value: &Value) -> Value {
         let mut all = vec![without_pods(value)];
         let is_file = |text: &&str| [".yaml", ".yml", ".json"].iter().any(|end| text.ends_with(end));
         let find = |path: &str| {
-            // Argo CD writes the top of a repository as `$SOURCE/` or `/`, and a generator can have `KEY=PATH`.
+            // Argo CD starts a path from the top of a repository with `$SOURCE/` or `/`. Kustomize generators allow `KEY=PATH`.
             let path = if path.starts_with(['$', '/']) {
                 path.split_once('/')?.1
             } else {
@@ -161,7 +162,7 @@ fn without_pods(value: &Value) -> Value {
     match value {
         Value::Array(items) => items.iter().map(without_pods).collect(),
         Value::Object(fields) => {
-            // A field with objects in it is kept: charts for arbitrary manifests list them under `resources`.
+            // A field such as `resources` is kept if it contains whole objects: some charts deploy the manifests listed there.
             let kept = fields.iter().filter(|(name, field)| {
                 !OF_PODS.contains(&name.as_str()) || !words::fields(field, "kind").is_empty()
             });

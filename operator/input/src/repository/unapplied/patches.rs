@@ -24,7 +24,8 @@ impl Patch {
         Self { target: Value::Null, paths: vec![Vec::new()], content }
     }
 
-    /// Reads the operations of a JSON patch, or the objects of a strategic merge. `entry` is what lists them.
+    /// Reads the operations of a JSON patch, or the objects of a strategic merge patch. `entry` is the item of the kustomization
+    /// that names the patch, and has its `target` and `options`.
     pub fn read(entry: &Value, documents: Vec<Value>) -> Vec<Self> {
         let read = |document: Value| {
             let own = || json!({ "kind": document["kind"], "name": document["metadata"]["name"] });
@@ -50,7 +51,7 @@ impl Patch {
         documents.into_iter().map(read).collect()
     }
 
-    /// Returns a patch for each target of a replacement.
+    /// Describes an entry of a kustomization's `replacements` as one patch for each of its `targets`.
     pub fn of_replacement(replacement: &Value) -> Vec<Self> {
         let of_target = |target: &Value| {
             let split = |path: &Value| {
@@ -92,7 +93,8 @@ impl Patch {
     }
 }
 
-/// Returns false only if a regular expression cannot match a whole name. It understands alternatives of names and prefixes.
+/// Returns whether a regular expression may match a whole name. Only forms such as `web|api-.*` are evaluated, and any other
+/// pattern is assumed to match.
 fn may_match(pattern: &Value, name: &str) -> bool {
     let pattern = text(pattern);
     let inner = pattern.strip_prefix('(').and_then(|rest| rest.strip_suffix(')')).unwrap_or(pattern);
@@ -110,7 +112,7 @@ fn pointer(text: &str) -> FieldPath {
     text.split('/').skip(1).map(|key| key.replace("~1", "/").replace("~0", "~")).collect()
 }
 
-/// Adds the paths of the fields of a value, down to the depth of a single label.
+/// Adds the paths of the fields that a value sets to `paths`. A path has at most three keys, as in `metadata.labels.app`.
 fn leaves(value: &Value, path: FieldPath, paths: &mut Vec<FieldPath>) {
     let Some(fields) = value.as_object().filter(|fields| path.len() < 3 && !fields.is_empty()) else {
         return paths.push(path);

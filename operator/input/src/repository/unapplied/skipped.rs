@@ -22,7 +22,7 @@ const CIPHERTEXTS: [&str; 6] = [
     "-----BEGIN PGP MESSAGE",
 ];
 
-/// The IngressClasses that other controllers install. Postern can serve any other class, even that of ingress-nginx.
+/// The usual IngressClass names of other controllers. Any other class, even that of ingress-nginx, may be served by Postern.
 const OTHER_CLASSES: [&str; 11] = [
     "alb",
     "azure-application-gateway",
@@ -105,7 +105,8 @@ fn is_unrelated(search: &Search<'_>, error: &ManifestError) -> bool {
         let (kind, key) = error.object.as_ref()?.split_once(' ')?;
         Some((Kind::find(kind)?, key.rsplit('/').next()?))
     };
-    // An error outside the data, ports and selector may hide what the document is.
+    // An invalid Service, Secret or ConfigMap that no Gateway uses does not matter, but only if the error is in these fields. An
+    // error elsewhere may mean that the document was meant to be another object.
     ["data", "spec.ports", "spec.selector", "stringData"].iter().any(|field| error.path.starts_with(field))
         && object().is_some_and(|(kind, name)| !search.used().has(kind, name))
 }

@@ -17,7 +17,7 @@ use crate::repository::documents::Document;
 const OWN_SOURCE: &str = "flux-system";
 
 impl Deployer<'_> {
-    /// Examines the source of a HelmRelease, if its chart is in the input.
+    /// Examines the Flux source, such as a GitRepository, of a HelmRelease's chart, if that chart is a folder of the input.
     pub fn chart_source(&mut self) {
         let (document, spec) = (self.document, &self.document.value["spec"]);
         let (owner, template) = match document.follow(&spec["chartRef"], &self.search.documents) {
@@ -32,7 +32,7 @@ impl Deployer<'_> {
         }
     }
 
-    /// Examines the source that `owner` refers to, and a path in it.
+    /// Examines the Flux source, such as a GitRepository, that `reference` in `owner` names, and the folder at `path` in it.
     pub fn flux_source(&mut self, owner: &Document, path: &str, reference: &Value) {
         let Some(folder) = self.folder("spec.path", path, &self.document.value["spec"]) else { return };
         let source = owner.follow(reference, &self.search.documents);
@@ -63,7 +63,7 @@ impl Deployer<'_> {
             .spec(spec);
     }
 
-    /// Examines a source of an Application, unless it is a chart from elsewhere.
+    /// Examines a source of an Argo CD Application, unless it is a chart in a Helm repository or registry, or its path has `{{`.
     pub fn argo_source(&mut self, source: &Value) {
         let [url, revision, path] = ["repoURL", "targetRevision", "path"].map(|field| text(&source[field]));
         let is_remote_chart =
@@ -88,7 +88,8 @@ impl Deployer<'_> {
         );
     }
 
-    /// Returns the folder at a path of a repository, or records that it is not in the input. `spec` has what decides its objects.
+    /// Returns the folder of the input that a Flux or Argo CD object deploys from `path`, or records that the folder is missing.
+    /// `spec` is hashed for that record, so that `diff` notices a change to what is deployed from there.
     fn folder(&mut self, field: &str, path: &str, spec: &Value) -> Option<PathBuf> {
         let (search, file) = (self.search, self.document.file());
         if is_top(path) {
@@ -118,7 +119,8 @@ impl Deployer<'_> {
         folder
     }
 
-    /// Reports a Flux or Argo CD source that is another repository. `fields` name its URL, which may have a token, and revision.
+    /// Reports a Flux or Argo CD source whose files may not be those of the input, such as one in another repository. Messages
+    /// name the `fields` with the URL and the revision instead of their values, since a URL may contain a token.
     fn repository(&mut self, fields: [&str; 2], is_of_top: bool, url: &str, revision: &str) {
         let (search, content) = (self.search, json!([address(url), revision]));
         let Some(git) = search.disk.git(&self.document.file()) else { return };

@@ -15,7 +15,7 @@ use postern_translate::snapshot::Settings;
 use crate::location::location;
 use crate::options::Options;
 
-/// The kinds that most repositories have for other purposes.
+/// The kinds that Postern reads, but whose objects mostly have nothing to do with a Gateway.
 const SHARED: [Kind; 5] =
     [Kind::ConfigMap, Kind::EndpointSlice, Kind::Namespace, Kind::Secret, Kind::Service];
 /// Kustomize leaves out an object with this annotation.
@@ -24,7 +24,7 @@ pub(super) const LOCAL: &str = "config.kubernetes.io/local-config";
 /// What the routing objects refer to.
 #[derive(Default)]
 pub(super) struct Used {
-    /// The names that may be those of Services.
+    /// The names of all objects that routing objects refer to. A Service with one of these names counts as used.
     backends: Words,
     /// Secrets, ConfigMaps and EndpointSlices, by kind and name.
     data: BTreeSet<(Kind, String)>,
@@ -93,12 +93,12 @@ impl Used {
     }
 }
 
-/// Returns whether we read a kind, and its objects have no other purpose.
+/// Returns whether a kind exists for routing, such as HTTPRoute or AccessPolicy, as opposed to Service, Secret or unread kinds.
 pub(super) fn is_routing(kind: &str) -> bool {
     Kind::find(kind).is_some_and(|kind| !SHARED.contains(&kind))
 }
 
-/// Records that an unapplied part of a repository changes an object, with the names and hosts that the change can affect.
+/// Adds an object that an unapplied patch or setting would change to `gap`, with the names and hosts that the object mentions.
 pub(super) fn add_to(gap: &mut Gap, (kind, key): &ObjectRef, objects: &ObjectSet) {
     if *kind == Kind::Namespace {
         gap.objects.insert(words::of_namespace(&key.name));
@@ -107,7 +107,8 @@ pub(super) fn add_to(gap: &mut Gap, (kind, key): &ObjectRef, objects: &ObjectSet
     let relations = objects.relations(*kind, key);
     gap.objects.insert(key.name.clone());
     gap.objects.extend(words::of_references(&relations.targets));
-    // The object's parents are left out, since it shares them with unrelated routes.
+    // The names of a route's parent Gateways are left out, since they would link the change to unrelated routes of
+    // those Gateways.
     gap.words.extend(words::of_references(relations.used().chain(&relations.targets)));
     gap.words.extend(words::hosts(&relations));
     gap.is_wide |= words::is_wide(*kind, &relations);

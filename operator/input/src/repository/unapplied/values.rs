@@ -16,7 +16,8 @@ use crate::repository::documents::parse;
 /// The most keys that are kept of a parameter's path, counted from its end.
 const DEPTH: usize = 32;
 
-/// Returns a release of a file together with its values, each in the form of a values.yaml.
+/// Returns a list of an object in `file` that installs a chart, such as a HelmRelease, and of the Helm values that it gets from
+/// all sources. Values from parameters or embedded text are converted to the form of a values.yaml.
 pub(super) fn of(search: &Search<'_>, file: &Path, release: &Value) -> Value {
     let fields = |name: &str| words::fields(release, name).into_iter();
     let deciding =
@@ -111,7 +112,7 @@ pub(super) fn of_reference(search: &Search<'_>, release: &Value, reference: &Val
     (!all.is_empty() && !is_encrypted).then_some(all)
 }
 
-/// Returns the values that `helm --set PATH=VALUE` gives, apart from positions in lists.
+/// Returns the nested values for `helm --set PATH=VALUE`, such as `{a: {b: 1}}` for `a.b=1`. List indexes are ignored.
 fn nested(path: &str, value: &str) -> Value {
     let innermost = value.parse().map_or_else(|_| value.into(), Value::Bool);
     path.rsplit('.').take(DEPTH).fold(innermost, |inner, key| match key.split_once('[') {

@@ -10,7 +10,8 @@ use super::{Search, charts, digest, without_pods};
 use crate::repository::documents::Document;
 use crate::repository::layout::Deployer;
 
-/// Reports each use of a variable whose source was not read, unless it stays visible as `${NAME}`.
+/// Reports each use of a Flux variable whose value may be in a Secret or in a missing ConfigMap. A use that stays in a loaded
+/// object as the literal text `${NAME}` is not reported, since it is visible there.
 pub(super) fn find(search: &Search<'_>) -> Vec<Gap> {
     let mut gaps = Vec::new();
     for (source, deployer) in
@@ -24,7 +25,8 @@ pub(super) fn find(search: &Search<'_>) -> Vec<Gap> {
             manifest::documents(&**source).into_iter().map(|value| Document { source: source.clone(), value })
         {
             let kind = text(&document.value["kind"]);
-            // A chart or a patch can hide that a variable has no value, for example by treating the text `${NAME}` as `true`.
+            // A chart or a patch can hide that a variable has no value: a template may treat the unreplaced text
+            // `${NAME}` as `true`.
             let can_hide = match kind {
                 "HelmRelease" => charts::may_have_routes(search, &document),
                 _ => Fields::of(&document.value).is_some(),

@@ -1,4 +1,4 @@
-//! Finds what is lost where a folder is read as it is written, without the namespaces and lists of its kustomizations.
+//! Finds the objects that would be deployed differently, if a folder was read as it is written, ignoring its kustomizations.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,8 +20,8 @@ pub fn too_much() -> Gap {
     Gap::new(Reach::Changes, "the kustomizations deploy too much to be examined", ROOT)
 }
 
-/// Reports each object that is `written` differently than it is `deployed`. Moving all objects of a namespace to another one
-/// changes only names, so it is reported only if it `breaks` some objects.
+/// Reports each object that differs between reading the files as `written` and as `deployed` by their kustomizations. If all
+/// objects of a namespace merely move to another one, they are reported only if `breaks` says that this causes problems.
 pub fn gaps(written: &Reading, deployed: &Reading, breaks: bool, options: &Options) -> Vec<Gap> {
     let used = Used::new(&written.loaded, options);
     let mut copies: BTreeMap<(Kind, &Origin, &str), Vec<&ObjectKey>> = BTreeMap::new();

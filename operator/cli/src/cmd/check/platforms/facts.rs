@@ -35,7 +35,7 @@ pub struct Facts {
 
 /// The settings of MetalLB. Each is `None` if it cannot be read.
 pub struct MetalLb {
-    /// The names of its IPAddressPools.
+    /// The names of MetalLB's IPAddressPools.
     pub pools: Option<BTreeSet<String>>,
     /// Whether there is any L2Advertisement or BGPAdvertisement.
     pub advertises: Option<bool>,

@@ -121,7 +121,7 @@ impl Review<'_> {
                 self.input.snapshot.objects.namespaces.get(&ObjectKey::new("", name.namespace.as_str()));
             let level =
                 namespace.and_then(|it| it.labels().get(POD_SECURITY)).filter(|it| *it != "privileged");
-            // A DaemonSet behind an existing Service may have no host ports.
+            // A DaemonSet can have no host ports, if it gets its traffic through `existingService`. The standard then allows it.
             if let Some(level) = level.filter(|_| !host_ports(set).is_empty()) {
                 fault(format!(
                     "its namespace enforces the Pod Security Standard {level}, which forbids host ports: run \

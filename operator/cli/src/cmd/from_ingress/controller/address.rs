@@ -80,8 +80,8 @@ pub(super) fn lasting_services<'a>(of: &Replacement<'a>) -> impl Iterator<Item =
     services(of).into_iter().filter(move |(_, service)| is_lasting(service)).map(|(key, _)| key)
 }
 
-/// Returns a Service for the host ports. It is needed because only `existingService` can give pods the `app.kubernetes.io` labels
-/// of ingress-nginx, which NetworkPolicies select.
+/// Returns a Service to create for an ingress-nginx that has only host ports. NetworkPolicies select the `app.kubernetes.io`
+/// labels of ingress-nginx, and Postern's pods can get those only from the selector of an `existingService`.
 fn for_host_ports(of: &Replacement<'_>) -> Service {
     let port = |(number, protocol): &(i32, PortProtocol)| ServicePort {
         name: Some(format!("{}-{number}", protocol.as_str().to_lowercase())),

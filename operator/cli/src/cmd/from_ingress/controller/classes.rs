@@ -23,7 +23,8 @@ pub(super) struct Claim {
 }
 
 impl Claim {
-    /// Returns what a controller serves today. Files without any IngressClass are taken to have left its class out.
+    /// Returns the classes that an ingress-nginx controller serves today. If the files have no IngressClass at all, the class
+    /// that `--ingress-class` names (by default `nginx`) is assumed to exist.
     pub(super) fn of(found: &Found, Controller { arguments, container, .. }: &Controller) -> Self {
         let annotation = installation::annotated_class(arguments).to_owned();
         let own = found.classes.iter().filter(|(key, class)| installation::owns(arguments, &key.name, class));

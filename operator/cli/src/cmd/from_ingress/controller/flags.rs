@@ -149,7 +149,7 @@ fn apply(to: &mut Replacement<'_>, flag: &str, value: &str) -> Result<Verdict, S
             to.parameters.backends.get_or_insert_default().zones =
                 is_on.then_some(ZoneBalancing::FollowHints);
         }
-        // ingress-nginx reports 443 for its HTTPS port, whatever its real number is.
+        // Unlike `--http-port`, this flag needs no setting: ingress-nginx sends `X-Forwarded-Port: 443` for any HTTPS port.
         "https-port" => {
             return Ok(Verdict::Unneeded("Postern's pods listen on port 443, under the same name".into()));
         }

@@ -72,8 +72,8 @@ impl Controller {
 }
 
 impl Found {
-    /// Reads the objects, and reports invalid ones on standard error. ServiceAccounts are listed only `with_accounts`.
-    /// The second result has the objects of files for translation.
+    /// Reads the objects, and reports invalid ones on standard error. ServiceAccounts are listed only if `with_accounts` is set.
+    /// If files were read, the second result has their objects as loaded for translation; it is `None` for a cluster.
     ///
     /// Fails as [`Origin::sources`] does.
     pub(super) fn read(origin: &Origin, with_accounts: bool) -> Result<(Self, Option<Loaded>), Failure> {

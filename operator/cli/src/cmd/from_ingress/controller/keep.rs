@@ -27,7 +27,8 @@ const TRACKING: [&str; 7] = [
     "meta.helm.sh/",
 ];
 
-/// Returns the manifests to keep. An object that another Helm release has installed is left to that release.
+/// Returns the manifests of the ingress-nginx installation that Postern still needs, such as its Services and ConfigMaps. An
+/// object that belongs to another Helm release is left out.
 pub(super) fn objects(of: &Replacement<'_>) -> serde_json::Result<Vec<Value>> {
     let Replacement { found, class, .. } = of;
     let mut services = BTreeSet::from_iter(address::lasting_services(of).cloned());

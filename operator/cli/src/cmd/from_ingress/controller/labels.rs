@@ -17,7 +17,7 @@ const OWN: [&str; 4] = [
     "app.kubernetes.io/name",
     "app.kubernetes.io/part-of",
 ];
-/// The beginnings of the annotations that restart or confine the pods of ingress-nginx.
+/// The prefixes of pod annotations that are not copied to Postern's pods, because they only restart or confine ingress-nginx.
 const HARMLESS_ANNOTATIONS: [&str; 5] = [
     "checksum/",
     "container.apparmor.security.",

@@ -72,7 +72,8 @@ fn covering<'a>(
     Vec::from_iter(covering.map(|(key, _)| key)).into_iter()
 }
 
-/// Returns the selectors of a NetworkPolicy that can match pods in the controller's namespace. `is_near`: the policy is in it.
+/// Returns the selectors of a NetworkPolicy that can match pods in the namespace of ingress-nginx. `is_near` is whether the
+/// policy is in that namespace too.
 fn selectors(policy: &NetworkPolicySpec, is_near: bool) -> impl Iterator<Item = &LabelSelector> {
     let senders = policy.ingress.iter().flatten().flat_map(|rule| rule.from.iter().flatten());
     let receivers = policy.egress.iter().flatten().flat_map(|rule| rule.to.iter().flatten());

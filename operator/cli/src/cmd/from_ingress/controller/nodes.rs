@@ -98,12 +98,14 @@ pub(super) fn place(to: &mut Replacement<'_>) {
     let pod = to.parameters.pod.get_or_insert_default();
     if to.host_ports.is_empty() {
         to.comments.push(format!("Its pods run on the nodes with the label {label}=postern."));
-        // The pods have the OS selector anyway. Without it, `nodeSelector` would be null once the user deletes the label's line.
+        // This entry changes nothing, since the pods select Linux anyway. It keeps `nodeSelector` in the printed values from
+        // becoming null when the user deletes the line with `label` after the migration.
         pod.node_selector.entry("kubernetes.io/os".into()).or_insert_with(|| "linux".into());
         pod.node_selector.insert(label, "postern".into());
         return to.judge(&controller.key, "DaemonSet", Verdict::Kept);
     }
-    // After the migration no node has the label, so the affinity can stay. Removing it would close the ports in a second rollout.
+    // Postern's pods avoid the nodes that are labelled for ingress-nginx. After the migration no node has that label, so users
+    // can keep the affinity. Removing it would restart the pods, which would close the host ports a second time.
     to.comments.push(format!("Its pods avoid the nodes with the label {label}=ingress-nginx."));
     avoid(pod.affinity.get_or_insert_default().entry("nodeAffinity").or_insert(Value::Null), &label);
     let what = "two pods cannot share the ports of a node, so each node refuses connections while it moves";

@@ -12,10 +12,10 @@ use serde_json::{Map, Value, json};
 
 use super::replacement::Replacement;
 
-/// The fields of a pod that concern only the processes of ingress-nginx, or that are judged elsewhere.
+/// The pod fields that `copy_field` never sees: they concern only ingress-nginx's own processes, or other code reports on them.
 const HARMLESS_OF_POD: &str = "automountServiceAccountToken enableServiceLinks hostNetwork imagePullSecrets os preemptionPolicy \
     priority restartPolicy serviceAccount serviceAccountName shareProcessNamespace terminationGracePeriodSeconds volumes";
-/// The fields of the container that concern only the processes of ingress-nginx, or that are judged elsewhere.
+/// The container fields that `copy` skips: they concern only ingress-nginx's own processes, or other code reports on them.
 const HARMLESS_OF_CONTAINER: &str = "args command image imagePullPolicy livenessProbe name ports readinessProbe resizePolicy \
     securityContext startupProbe stdin terminationMessagePath terminationMessagePolicy tty workingDir";
 /// The environment variables that only the process of ingress-nginx reads.
@@ -56,7 +56,8 @@ pub(super) fn copy(to: &mut Replacement<'_>) {
     judge_mounts(to);
 }
 
-/// Keeps the number of workers. nginx uses all cores whatever CPU it requests, but a small request leaves Postern two workers.
+/// Sets `dataPlane.workers` if the copied CPU request is small and has no limit. nginx uses all cores whatever CPU it requests,
+/// but Postern derives its workers from the request, and could be left with two.
 fn keep_workers(to: &mut Replacement<'_>) {
     let Some(resources) = to.parameters.pod.as_ref().and_then(|pod| pod.resources.as_ref()) else { return };
     let request = resources.requests.get("cpu").and_then(Quantity::rounded_up);
@@ -65,7 +66,8 @@ fn keep_workers(to: &mut Replacement<'_>) {
     }
 }
 
-/// Keeps the time for draining. nginx drains until its `worker-shutdown-timeout`, or until the kubelet kills it.
+/// Gives open requests as much time to finish in a stopping pod as ingress-nginx does: until its `worker-shutdown-timeout`, or
+/// until the kubelet kills it.
 fn keep_drain(to: &mut Replacement<'_>) {
     let (controller, written) = (to.controller, GatewaySettings::drain_seconds(&to.settings()));
     let wanted = written.unwrap_or(GatewaySettings::DRAIN_SECONDS);
@@ -152,7 +154,7 @@ fn parameters<'r>(to: &'r mut Replacement<'_>) -> &'r mut PodParameters {
     to.parameters.pod.get_or_insert_default()
 }
 
-/// Sets a parameter that has the form of the pod's field.
+/// Copies the `value` of a field of ingress-nginx's pod into a field of PosternParameters that has the same schema.
 fn assign<T: DeserializeOwned>(parameter: &mut T, value: Value) -> Verdict {
     match serde_json::from_value(value) {
         Ok(copy) => {

@@ -8,7 +8,7 @@ use super::replacement::Replacement;
 /// What a port of ingress-nginx's pods is for.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Purpose {
-    /// Traffic, which Postern takes on this port.
+    /// The port takes client traffic. The number is that of Postern's matching port, such as 443 for `--https-port`.
     Traffic(i32),
     /// A server of `http-snippet` that only redirects to HTTPS.
     Redirect(u16),
@@ -64,7 +64,8 @@ pub(super) fn purpose(to: &Replacement<'_>, number: i32, protocol: PortProtocol)
         .unwrap_or(Purpose::Unknown)
 }
 
-/// Returns whether `http-snippet` has the server on a port that ingress-nginx recommends behind a load balancer that ends TLS.
+/// Returns whether `http-snippet` has a `server` block for this port that only redirects to HTTPS. ingress-nginx recommends such
+/// a block behind a load balancer that terminates TLS.
 fn only_redirects(to: &Replacement<'_>, port: u16) -> bool {
     let data = to.settings();
     let snippet: String =

@@ -74,7 +74,8 @@ impl<'a> Replacement<'a> {
         }
     }
 
-    /// Returns the entries of the chart value `ingress.classes`. Without an IngressClass, there is one for the annotation alone.
+    /// Returns the entries of the chart value `ingress.classes`, one for each IngressClass. A controller without any IngressClass
+    /// gets one entry, for the Ingresses that it selects by `kubernetes.io/ingress.class`.
     pub(super) fn entries(&self) -> Vec<(String, ClassSettings)> {
         let Claim { classes, annotation, has_classless } = &self.claim;
         let names = if classes.is_empty() { vec![self.gateway_class()] } else { classes.clone() };
@@ -104,7 +105,8 @@ impl<'a> Replacement<'a> {
         self.findings.push(Finding { ingress: object.clone(), subject: subject.into(), verdict });
     }
 
-    /// Returns the name of the Gateway, in the controller's namespace: a Service selects only pods of its own namespace.
+    /// Returns the name of the Gateway that replaces the controller. The Gateway is in the controller's namespace, because the
+    /// controller's Service can select only pods of its own namespace.
     pub(super) fn gateway(&self) -> ObjectKey {
         let is_free = |name: &&String| !self.found.classes.contains_key(&ObjectKey::new("", name.as_str()));
         let class = self.claim.classes.first().or(self.claim.annotation.as_ref().filter(is_free));

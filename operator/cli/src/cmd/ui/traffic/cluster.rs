@@ -107,7 +107,8 @@ async fn follow_log(client: &Client, traffic: &Traffic, gateway: &ObjectKey) {
     let (sender, mut receiver) = channel::<String>(follow::MAX_WAITING);
     let lines = Lines::new(client, gateway, latest::MAX_LINES, sender);
     let read = async {
-        // A missing permission fails within this pause. The last failure is cleared only afterwards, so that it does not flicker.
+        // The previous failure is cleared only after a pause. If the permission is still missing, `follow` fails again within
+        // that pause, so the message on the page does not flicker.
         sleep(INTERVAL).await;
         traffic.state().log_failure = None;
         while let Some(line) = receiver.recv().await {

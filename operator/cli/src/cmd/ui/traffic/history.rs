@@ -110,7 +110,7 @@ impl History {
         self.intervals.push_back(Interval { seconds: elapsed.as_secs_f64(), rules, total });
     }
 
-    /// Drops what was counted for some rules, up to the next scrape.
+    /// Drops the recorded traffic of these rules, and also what the next scrape adds for them, which partly predates this call.
     pub fn forget(&mut self, rules: BTreeSet<RuleKey>) {
         self.intervals.iter_mut().for_each(|it| it.rules.retain(|rule, _| !rules.contains(rule)));
         self.replaced.extend(rules);

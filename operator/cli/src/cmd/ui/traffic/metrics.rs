@@ -20,7 +20,8 @@ const REFUSALS: [&str; 4] = ["401", "403", "413", "429"];
 /// The gRPC statuses with which an access policy, a limit or a backend turns a client away.
 const GRPC_REFUSALS: [&str; 3] = ["UNAUTHENTICATED", "PERMISSION_DENIED", "RESOURCE_EXHAUSTED"];
 
-/// A rule, a route that forwards connections, or neither for the requests that match no rule.
+/// What traffic is counted under: a route and the index of its rule. The index is `None` for a route that forwards connections,
+/// and both are `None` for the requests that match no rule.
 pub type RuleKey = (Option<RouteName>, Option<usize>);
 
 /// The requests or connections of a rule.

@@ -6,7 +6,7 @@ use postern_config::Config;
 
 use super::metrics::RuleKey;
 
-/// Returns the rules of `old` that are gone, or whose index now has other matches. A rule that only got other backends stays.
+/// Returns the rules of `old` for which `new` has no rule with the same index and matches. A change of backends does not count.
 pub fn rules(old: &Config, new: Option<&Config>) -> BTreeSet<RuleKey> {
     let mut replaced = BTreeSet::new();
     for (name, route) in old.routes.iter() {

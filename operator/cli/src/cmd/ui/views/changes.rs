@@ -20,7 +20,8 @@ use crate::cmd::ui::model::Model;
 pub struct Changes {
     /// The differences of each Gateway, as `postern diff -o json` prints them.
     gateways: Vec<GatewayView>,
-    /// The Gateways and listeners with requests that no rule takes any more. The page marks these, since it has no rule to mark.
+    /// Each Gateway and listener with requests that matched a rule before and match none now. The page highlights the listener,
+    /// since no rule is left to highlight.
     abandoned: BTreeSet<(String, String)>,
     /// Why nothing was compared.
     #[serde(skip_serializing_if = "Option::is_none")]

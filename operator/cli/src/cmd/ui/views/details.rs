@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{example, parse_object, rule_origin};
 
-/// An object, and the part of a Gateway that it stands for. Each field narrows those before it.
+/// What the user has selected on the page: an object, and where it appears in a Gateway. Each field narrows those before it.
 #[derive(Deserialize)]
 pub struct Selection {
     /// The object's kind and name, as in `HTTPRoute shop/app`.

@@ -23,7 +23,7 @@ use crate::views::undecided;
 /// A route, and the index of one of its rules.
 type RuleName = (RouteName, usize);
 
-/// A message, and what the page marks for it.
+/// An entry of the page's list of problems: a message, with the object, rules and listeners to highlight for it.
 #[derive(Serialize)]
 pub struct Problem {
     #[serde(flatten)]
@@ -38,7 +38,7 @@ pub struct Problem {
     listeners: Vec<String>,
     /// The addresses of the endpoints that are down.
     down: Vec<String>,
-    /// Why the requests of the `rules` fail. A rule that fails for another reason needs its own line and hint.
+    /// Why the requests of the `rules` fail. A rule that fails for another reason is not added here, but gets its own problem.
     #[serde(skip)]
     cause: Option<String>,
 }
@@ -120,7 +120,7 @@ pub fn of_health(
     let (config, key) = (&input.translation.plans.get(gateway)?.config, backend.parse::<BackendKey>().ok()?);
     let all = config.backends.get(&key)?.endpoints.len() as u64;
     let which = if addresses.is_empty() { String::new() } else { format!(": {}", addresses.join(", ")) };
-    // The configuration does not have the addresses behind an external hostname.
+    // `count` can exceed `all`, because the configuration does not list the addresses that an external hostname resolves to.
     let share = if count <= all { format!("{count} of {all}") } else { count.to_string() };
     let fact = format!("endpoints of {backend} are down at Gateway {gateway} ({share}){which}");
     let notice = if count == all { Notice::error(fact) } else { Notice::warning(fact) };
@@ -168,7 +168,8 @@ fn add_failing_rules(input: &Input, by_object: &mut BTreeMap<String, Vec<Problem
         for (fault, backend) in
             answer.map(|it| (it, None)).into_iter().chain(of_shares).filter(|it| it.0.is_fault())
         {
-            // The missing Service of an Ingress is served as one without endpoints.
+            // If the Service of an Ingress is missing, the rule's fault only says that there are no endpoints. So a finding that
+            // the Service does not exist also counts as the explanation.
             let missing =
                 backend.and_then(|name| Some(format!("`{}` does not exist", name.split_once(':')?.0)));
             let says_why = |Problem { notice: Notice { fact, .. }, path, rules, cause, .. }: &Problem| {

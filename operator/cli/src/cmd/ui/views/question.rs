@@ -65,7 +65,7 @@ enum Answer {
 struct Shortlist {
     /// The number of candidate rules before the list was shortened.
     total: usize,
-    /// For each kept candidate, most relevant first: its index among the kept candidates, and its index among all.
+    /// For each rule that is sent, most relevant first: its index in the shortened list, and its index in the full list.
     places: Vec<(usize, usize)>,
 }
 
@@ -144,7 +144,8 @@ impl Question {
     }
 }
 
-/// Returns the Gateway and the listener port that `serve` has bound at a local port, unless a listener has that port itself.
+/// Maps a port on which `serve` listens, such as 8080, to the Gateway and the listener port behind it, such as 80. Returns
+/// `gateway` and `port` unchanged if a listener itself has that port number, or if nothing is bound there.
 fn listener_port(model: &Model, gateway: Option<ObjectKey>, port: Port) -> (Option<ObjectKey>, Port) {
     let candidates =
         || model.bound.iter().filter(|(key, _)| gateway.as_ref().is_none_or(|named| named == *key));

@@ -30,7 +30,8 @@ pub struct Logs {
 #[derive(Serialize)]
 #[serde(untagged)]
 pub enum View {
-    /// The output of `postern replay -o json`, what may hide differences, and the option that would decide more.
+    /// The output of `postern replay -o json`, with warnings about unread input that may hide differences, and advice on an
+    /// option with which more requests could be compared.
     Report { report: Box<Report>, undecided: Vec<Notice>, advice: Option<&'static str> },
     /// Why there is no report.
     Failure { failure: Notice },

@@ -119,7 +119,7 @@ struct Edge {
     reply: Option<Reply>,
 }
 
-/// A response of the Gateway itself.
+/// A response that the Gateway sends without asking a backend, such as a redirect or an error.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Reply {

@@ -49,7 +49,8 @@ pub fn list(model: &Model, attached: &BTreeSet<&RouteName>) -> Vec<Unattached> {
     invalid.chain(valid).filter(|it| model.shows(&it.namespace)).collect()
 }
 
-/// Returns why a route is not attached, or `None` if that is no problem of the Gateways that are shown.
+/// Returns why no listener serves a route, or `None` if the route is not worth listing, as with another
+/// controller's in a cluster.
 fn reason(input: &Input, route: &AnyRoute<'_>) -> Option<(Severity, String, String)> {
     if let Some(status) =
         input.translation.statuses.routes.get(&route.name()).filter(|it| !it.parents.is_empty())
