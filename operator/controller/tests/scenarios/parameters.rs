@@ -125,6 +125,25 @@ async fn replicas_that_parameters_no_longer_set_stay_as_they_are() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn replicas_that_somebody_sets_during_the_hand_over_stay() {
+    let cluster = Cluster::default();
+    cluster.put(SHOP);
+    refer(&cluster);
+    parameters(&cluster, "{replicas: 3}");
+    let running = start(&cluster);
+    let spec = |it: &Cluster| it.get("deployments", "shop", "web-postern")["spec"].clone();
+    running.until("it has its replicas", |it| spec(it)["replicas"] == 3).await;
+    running.at_rest().await;
+
+    // The next write to the Deployment hands over the three replicas that the watch has shown.
+    cluster.interfere("deployments", |it| it["spec"]["replicas"] = 7.into());
+    parameters(&cluster, "{pod: {priorityClassName: edge}}");
+    let has_class = |it: &Cluster| spec(it)["template"]["spec"]["priorityClassName"] == "edge";
+    running.until("the rest is applied", has_class).await;
+    assert_eq!(spec(&cluster)["replicas"], 7);
+}
+
+#[tokio::test(start_paused = true)]
 async fn autoscaler_and_disruption_budget_come_and_go_with_their_parameters() {
     let cluster = Cluster::default();
     cluster.put(SHOP);

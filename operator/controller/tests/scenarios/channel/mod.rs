@@ -156,6 +156,22 @@ async fn a_change_of_endpoints_sends_one_backend_and_a_reconnect_only_the_differ
 }
 
 #[tokio::test]
+async fn end_of_a_lingering_route_is_sent_without_another_change() {
+    let world = World::start().await;
+    let route = json!({ "created": 0, "attachments": [{ "listener": "web" }], "rules": [] });
+    let mut with_route = listens(80);
+    let name: RouteName = "HTTPRoute/shop/app".parse().expect("a name");
+    with_route.routes.insert(name, serde_json::from_value::<Route>(route).expect("a route").into());
+    world.publish(1, listens(80), Config::default());
+    world.set_lingering(Some(with_route));
+    let mut client = Client::new(&world, "shop").await;
+    let update = client.update().await;
+    client.acknowledge(&update).await;
+    world.set_lingering(None);
+    assert_eq!(client.update().await.removed, ["route/HTTPRoute/shop/app"]);
+}
+
+#[tokio::test]
 async fn backpressure_skips_to_the_newest_difference() {
     let world = World::start().await;
     world.publish(1, with_endpoints(listens(80), 1), Config::default());
@@ -292,6 +308,25 @@ async fn data_plane_ahead_of_this_replica_keeps_its_generation() {
     client.report(wire::report(&state)).await;
     let is_kept = |state: &Acknowledged| state.generation == Some(1) && !state.failed_listeners.is_empty();
     world.acknowledged(|state| state.is_some_and(is_kept)).await;
+}
+
+#[tokio::test]
+async fn no_generation_is_acknowledged_while_a_data_plane_never_had_a_known_version() {
+    let mut world = World::start().await;
+    world.publish(1, listens(80), Config::default());
+    let mut current = Client::new(&world, "shop").await;
+    let update = current.update().await;
+    current.acknowledge(&update).await;
+    world.generation(1).await;
+
+    // This replica has never desired that version, so the data plane may be arbitrarily far behind.
+    let held = VersionedConfig::new(&listens(81));
+    let state = ClientState { version: Some(held.version.clone()), ..ClientState::default() };
+    let mut behind = Client::subscribe(&world, "shop", &state, &held.inventory).await.expect("a stream");
+    let update = behind.update().await;
+    world.acknowledged(|state| state.is_some_and(|state| state.generation.is_none())).await;
+    behind.acknowledge(&update).await;
+    world.generation(1).await;
 }
 
 #[tokio::test]

@@ -175,6 +175,14 @@ impl World {
         self.current.send_replace(Some(Arc::new(current)));
     }
 
+    /// Sets or removes the configuration of `shop/web` that includes its lingering routes, until the next [`Self::publish`].
+    pub fn set_lingering(&self, config: Option<Config>) {
+        let last = self.current.borrow().clone().expect("a published state");
+        let mut current = DesiredState::clone(&last);
+        current.lingering.set(&ObjectKey::new("shop", "web"), config.map(Arc::new));
+        self.current.send_replace(Some(Arc::new(current)));
+    }
+
     /// Puts pods behind the Service of `shop/web`, each with whether it is ready, until the next [`Self::publish`].
     pub fn set_pods(&self, pods: &[(&str, bool)]) {
         let last = self.current.borrow().clone().expect("a published state");

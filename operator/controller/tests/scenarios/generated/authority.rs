@@ -92,6 +92,19 @@ async fn bundle_that_cannot_be_written_does_not_keep_a_ca_until_it_expires() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn only_the_leader_rotates_the_ca() {
+    let (cluster, due) = (Cluster::default(), created_at(SystemTime::now() - DAY * 250));
+    let running = start_with_authority(&cluster, &due).await;
+    // No task of the operator has run yet, so the replica is a follower from its start.
+    running.leads.send_replace(false);
+    sleep(MINUTE * 2).await;
+    assert!(stored(&cluster) == due, "a follower has changed the Secret");
+    running.leads.send_replace(true);
+    sleep(MINUTE * 2).await;
+    assert_eq!(stored(&cluster)["cas"].as_array().map(Vec::len), Some(2));
+}
+
+#[tokio::test(start_paused = true)]
 async fn certificate_from_the_future_is_replaced_by_one_that_suits_both_clocks() {
     for days in [21, 400] {
         let (cluster, ahead) = (Cluster::default(), created_at(SystemTime::now() + DAY * days));

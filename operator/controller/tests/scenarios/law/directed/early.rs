@@ -96,6 +96,21 @@ async fn addresses_certificates_and_revocations_apply() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn deleted_grant_stops_permitting_while_a_kind_is_unreadable() {
+    let spec = "to: [{group: '', kind: Service}], from: [{group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: a}]";
+    let grant = Object::with_spec("ReferenceGrant", "b", "a", spec);
+    let world =
+        serving(ALL, 20, &[route("a", "home", "a.test", &[rule("/", &app("b"))]), grant.clone()]).await;
+    world.assert_serves(HOME, Outcome::Admitted);
+    world.fail("backendtlspolicies", "", BROKEN, 60);
+    world.delete(&grant);
+    pass(2_000).await;
+    assert!(!world.judge().is_current(), "the namespace of the grant should wait");
+    world.assert_serves(HOME, Outcome::Refused("no grant"));
+    world.finish().await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn deleted_gateway_gets_no_new_workload() {
     let world = stuck(&[]).await;
     world.delete(&web(1, ""));
@@ -145,6 +160,21 @@ async fn wildcard_does_not_overtake_the_protected_route_of_another_namespace() {
     pass(7_000).await;
     assert_eq!(outcomes(&world, [ADMIN, HOME]), [FORBIDDEN, Outcome::Admitted]);
     assert_eq!(world.judge().breaches, [].into());
+}
+
+#[tokio::test(start_paused = true)]
+async fn wildcard_waits_for_the_older_route_of_a_blocked_namespace() {
+    let world = serving(ALL, 20, &[]).await;
+    world.fail("backendtlspolicies", "a", BROKEN, 30);
+    world.release(&[guard(1), admin(1), home("b")], &[]).await;
+    pass(2_000).await;
+    // A route for another host does not wait, so only its hosts can hold the wildcard back.
+    world.assert_serves(NEIGHBOR, Outcome::Admitted);
+    world.put(&route("b", "all", "'*.test'", &[rule("/", &app("b"))]));
+    pass(2_000).await;
+    world.assert_serves(ADMIN, Outcome::Refused("no route"));
+    world.finish().await;
+    assert_eq!(outcomes(&world, [ADMIN, HOME]), [FORBIDDEN, Outcome::Admitted]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -268,6 +268,21 @@ async fn edit_of_a_policy_does_not_overtake_the_deletion_of_its_route() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn list_from_before_a_route_does_not_let_the_route_overtake_its_policy() {
+    let world = serving(ALL, 20, &[]).await;
+    // The first route waits for this kind, long after a list has confirmed the watch of AccessPolicies.
+    world.fail("backendtlspolicies", "", BROKEN, 5);
+    world.put(&reports());
+    pass(2000).await;
+    world.fail("accesspolicies", "", BROKEN, 30);
+    world.release(&[guard(1), admin(1)], &[]).await;
+    pass(20_000).await;
+    world.assert_serves(ADMIN, Outcome::Refused("no route"));
+    world.finish().await;
+    world.assert_serves(ADMIN, FORBIDDEN);
+}
+
+#[tokio::test(start_paused = true)]
 async fn deleted_policy_does_not_wait_for_a_kind_that_it_does_not_reach() {
     let (limits, flood) =
         (policy("RateLimitPolicy", "tight", &[&home("a")], LIMITS), Probe(HOME.0, Client::Flood));
