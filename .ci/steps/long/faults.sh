@@ -16,4 +16,4 @@ node-faults() { POSTERN_NODES=3 on_node node-faults e2e/run 'nodes pod-cut repli
 
 # Upgrades from the last release and rolls back, with guards, logins and Ingresses. The first run compiles that release into the
 # cache.
-upgrade() { PROFILE=release on_node upgrade e2e/run "policies --from $last_release upgrade"; }
+upgrade() { PROFILE=dev on_node upgrade e2e/run "policies --from $last_release upgrade"; }
