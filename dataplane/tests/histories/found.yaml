@@ -134,3 +134,12 @@ a stream that fills the cache keeps no old backend:
   - open: {route: one, shared: fresh}
   - pod: [a, 0, remove]
   - release: [0, stream]
+
+an upload that watches a pooled connection reaches its pod in the same step:
+  - route: [one, {access: {addresses: {allow: [127.0.0.0/8]}}}]
+  - pod: [a, 1, add]
+  - open: {upload: 2097152}
+  - open: {upload: 30000}
+  - release: [1, notFound]
+  - open: {upload: 2097152}
+  - pod: [a, 1, remove]
