@@ -263,10 +263,13 @@ impl Matrix<'_> {
                 json!({ "jwt": { "issuer": issuer, "audiences": [CLIENT], "provider": service } })
             }
             "fetched" => json!({ "jwt": {
-                "issuer": issuer, "keys": { "url": format!("https://{}/{issuer_name}/keys", self.provider.secure) },
+                "issuer": issuer, "audiences": [CLIENT],
+                "keys": { "url": format!("https://{}/{issuer_name}/keys", self.provider.secure) },
                 "provider": { "caCertificateRef": { "name": "ca" } },
             } }),
-            "given" => json!({ "jwt": { "issuer": issuer, "keys": { "secretRef": { "name": "keys" } } } }),
+            "given" => json!({ "jwt": {
+                "issuer": issuer, "audiences": [CLIENT], "keys": { "secretRef": { "name": "keys" } },
+            } }),
             _ => json!({ "oidc": {
                 "issuer": issuer, "clientID": CLIENT, "provider": service,
                 "clientSecretRef": { "name": "client" }, "session": { "secretRef": { "name": "sessions" } },
