@@ -5,8 +5,8 @@ from collections import Counter
 from pathlib import Path
 
 FIGURES = ("instructions", "allocations", "system calls", "clock reads")
-# Rust allocates with mimalloc, and libraries in C with the C library.
-ALLOCATES = re.compile(r"(mi_|__libc_)?([mzc]alloc|rez?alloc|(posix_)?memalign|aligned_alloc)(_aligned|_small)?")
+# Rust allocates with mimalloc, and libraries in C with the C library. Small blocks come from `mi_wmalloc_small`.
+ALLOCATES = re.compile(r"(mi_w?|__libc_)?([mzc]alloc|rez?alloc|(posix_)?memalign|aligned_alloc)(_aligned|_small)?")
 ALLOCATOR = re.compile(rf"_?mi_\w+|_int_\w+|{ALLOCATES.pattern}")
 # Valgrind hides the vDSO, with which these make no system call.
 CLOCK = re.compile(r"_*(clock_gettime|gettimeofday|time)(64)?(_syscall)?")
