@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use rcgen::CertifiedKey;
+use rcgen::{CertificateParams, KeyPair, PKCS_ECDSA_P256_SHA256};
 use rustls::client::WantsClientCert;
 use rustls::pki_types::CertificateDer;
 use rustls::{ClientConfig, ConfigBuilder, RootCertStore};
@@ -22,8 +22,9 @@ pub struct Certificate {
 impl Certificate {
     /// Creates a certificate with a new key.
     pub fn generate() -> Result<Self, Error> {
-        let CertifiedKey { cert, signing_key } =
-            rcgen::generate_simple_self_signed(["*.example.com".to_owned()])?;
+        // The suites' rates and limits are for P-256. rcgen's default is P-384, which makes handshakes slower.
+        let signing_key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
+        let cert = CertificateParams::new(["*.example.com".to_owned()])?.self_signed(&signing_key)?;
         let config = trust([cert.der().clone()])?.with_no_client_auth();
         Ok(Self {
             chain: cert.pem(),

@@ -2,7 +2,6 @@
 
 use std::error::Error;
 
-use rcgen::CertifiedKey;
 use serde_json::{Value, json};
 
 /// The objects of a cluster, and an object of it that changes again and again.
@@ -100,11 +99,17 @@ fn listener_set(index: usize, revision: usize) -> Value {
         "spec": { "parentRef": { "name": "large", "namespace": "shop" }, "listeners": Vec::from_iter(listeners) } })
 }
 
+/// Returns a self-signed certificate and its P-256 key, both in PEM.
+fn self_signed(host: &str) -> Result<(String, String), rcgen::Error> {
+    let key = postern_common::new_key_pair()?;
+    let cert = rcgen::CertificateParams::new([host.to_owned()])?.self_signed(&key)?;
+    Ok((cert.pem(), key.serialize_pem()))
+}
+
 fn certificate(revision: usize) -> Value {
-    let pair =
-        rcgen::generate_simple_self_signed([format!("{revision}.example.com")]).expect("a certificate");
+    let (chain, key) = self_signed(&format!("{revision}.example.com")).expect("a certificate");
     json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "shared", "namespace": "shop" },
-        "stringData": { "tls.crt": pair.cert.pem(), "tls.key": pair.signing_key.serialize_pem() } })
+        "stringData": { "tls.crt": chain, "tls.key": key } })
 }
 
 /// A Gateway with so many routes, which share so many Services.
@@ -127,9 +132,7 @@ pub fn shop(routes: usize, services: usize) -> impl Iterator<Item = Value> {
 
 /// Many Gateways with a route and two certificates each.
 fn gateways() -> Result<Vec<Value>, Box<dyn Error>> {
-    let CertifiedKey { cert, signing_key } =
-        rcgen::generate_simple_self_signed(["a.example.com".to_owned()])?;
-    let (chain, key) = (cert.pem(), signing_key.serialize_pem());
+    let (chain, key) = self_signed("a.example.com")?;
     let mut all = Vec::new();
     for index in 0..GATEWAYS {
         let name = format!("web-{index}");

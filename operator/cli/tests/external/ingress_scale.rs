@@ -66,8 +66,9 @@ async fn compare(name: &str, run: impl AsyncFn(&World) -> Outcome<Cost>) -> Outc
     let program = env::var_os("SCALE_PROGRAM").map_or_else(postern_support::run::program, PathBuf::from);
     let mut world = World { program, is_annotated: false, pairs: Vec::new() };
     for index in 0..hosts.next_multiple_of(TEAM) {
-        let pair = rcgen::generate_simple_self_signed([format!("app-{index}.example.test")])?;
-        world.pairs.push((pair.cert.pem(), pair.signing_key.serialize_pem()));
+        let key = postern_common::new_key_pair()?;
+        let cert = rcgen::CertificateParams::new([format!("app-{index}.example.test")])?.self_signed(&key)?;
+        world.pairs.push((cert.pem(), key.serialize_pem()));
     }
     let plain = run(&world).await?;
     world.is_annotated = true;
