@@ -5,7 +5,7 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::{env, fs};
 
-use k8s_openapi::api::rbac::v1::{ClusterRole, Role};
+use k8s_openapi::api::rbac::v1::{ClusterRole, PolicyRule, Role};
 use kube::api::{Api, ListParams};
 use serde_json::Value;
 
@@ -14,8 +14,8 @@ use crate::cluster::{Cluster, Error};
 /// Rights, each as a verb and a resource: `patch gateways/status`.
 type Rights = BTreeSet<String>;
 
-/// Returns what the roles of the chart permit.
-pub async fn granted(cluster: &Cluster) -> Result<Rights, Error> {
+/// Returns the rules of the operator's roles.
+pub async fn rules(cluster: &Cluster) -> Result<Vec<PolicyRule>, Error> {
     let ours = ListParams::default().labels("app.kubernetes.io/part-of=postern");
     let wide = Api::<ClusterRole>::all(cluster.client.clone()).list(&ours).await?;
     let narrow = Api::<Role>::all(cluster.client.clone()).list(&ours).await?;
@@ -24,8 +24,13 @@ pub async fn granted(cluster: &Cluster) -> Result<Rights, Error> {
         .into_iter()
         .filter(|role| role.metadata.labels.iter().flatten().all(|(key, _)| !key.contains("aggregate-to")));
     let rules = wide.map(|role| role.rules).chain(narrow.into_iter().map(|role| role.rules));
+    Ok(rules.flatten().flatten().collect())
+}
+
+/// Returns what the roles of the chart permit.
+pub async fn granted(cluster: &Cluster) -> Result<Rights, Error> {
     let mut rights = Rights::new();
-    for rule in rules.flatten().flatten() {
+    for rule in rules(cluster).await? {
         for resource in rule.resources.iter().flatten() {
             rights.extend(rule.verbs.iter().map(|verb| format!("{verb} {resource}")));
         }

@@ -1,6 +1,7 @@
 //! `rights`: the operator gets along with named Secrets, and has no right that it does not use.
 
 pub mod audit;
+mod foreign;
 
 use std::time::Duration;
 
@@ -22,6 +23,8 @@ const TIMEOUT: Duration = Duration::from_secs(90);
 /// Runs the suite.
 pub async fn run(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
     let suite = async {
+        // New values restart the operator, which then finds these kinds at once.
+        foreign::install(cluster, &audit::rules(cluster).await?).await?;
         let secrets = format!("rbac.secrets=named,rbac.secretNames={{{NAMESPACE}/named}}");
         set_values(
             cluster,
@@ -34,7 +37,7 @@ pub async fn run(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
             named_secrets(cluster, report).await?;
             all_are_used(cluster, report).await
         };
-        result.await.and(roll_back(cluster).await)
+        result.await.and(foreign::remove().await).and(roll_back(cluster).await)
     };
     cluster.with_namespace(NAMESPACE, suite).await
 }
