@@ -229,6 +229,8 @@ pub(crate) struct PassedFilters<'a> {
     pub(crate) backend_ref: Option<&'a Filters>,
     /// The settings of the request's TrafficPolicies: those of its listener, and then those of its rule.
     pub(crate) traffic: Option<Arc<Traffic>>,
+    /// Whether the GatewayClass has guards, and the request has not passed all policies yet. Only set if there are TrafficPolicies.
+    pub(crate) awaits_class_guards: bool,
     /// What the computed headers of those settings yield for the request.
     pub(crate) computed: ComputedValues,
     /// The call, if the request was translated from gRPC-Web. Its response is translated before any other filter sees it.
@@ -392,6 +394,7 @@ impl PassedFilters<'_> {
             rule: None,
             backend_ref: None,
             traffic: None,
+            awaits_class_guards: false,
             computed: ComputedValues::default(),
             grpc_web: None,
             compression: None,
@@ -461,12 +464,16 @@ impl PassedFilters<'_> {
 
     #[inline]
     fn apply(&self, response: &mut FilteredResponse<'_>) {
-        if let Some(changes) = self.policy_headers() {
-            changes.fixed.apply(response.headers);
-            changes.computed.apply(&self.computed, response.status, response.headers);
-        }
+        let of_policies = |is_final: bool, response: &mut FilteredResponse<'_>| {
+            if let Some(changes) = self.policy_headers().filter(|it| it.is_final == is_final) {
+                changes.fixed.apply(response.headers);
+                changes.computed.apply(&self.computed, response.status, response.headers);
+            }
+        };
+        of_policies(false, response);
         for filter in self.iter().flat_map(|filters| &filters.filters) {
             filter.response(response);
         }
+        of_policies(true, response);
     }
 }

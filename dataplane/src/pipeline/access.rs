@@ -50,6 +50,7 @@ impl<E: Effects> Pipeline<'_, '_, E> {
             return self.check_all(chain, limits, state).await;
         } else {
             self.effects.note(Event::Waived(Waiver::NothingToCheck));
+            self.passage.filters.awaits_class_guards = false;
         }
         Ok(None)
     }
@@ -151,6 +152,7 @@ impl<E: Effects> Pipeline<'_, '_, E> {
             self.limit(limits, Phase::Identified, cleared.clients(), state).await?;
         }
         cleared.apply(self.effects.head_mut(), &mut self.passage.rewrites);
+        self.passage.filters.awaits_class_guards &= service.is_some();
         Ok(service)
     }
 

@@ -42,6 +42,7 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         let listener = state.listener(self.inbound, &host);
         if let (Some(table), Ok(listener)) = (&state.traffic, listener) {
             self.passage.filters.traffic = table.of_listener(listener.name());
+            self.passage.filters.awaits_class_guards = table.has_class_guards;
         }
         Some(listener)
     }

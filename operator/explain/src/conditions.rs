@@ -129,6 +129,9 @@ pub fn summary(condition: &Condition) -> String {
 
 /// Formats a parentRef as `NAMESPACE/NAME[/SECTION][:PORT]`, with the kind in front unless it is Gateway.
 pub fn parent_name(reference: &ParentReference, own_namespace: &str) -> String {
+    if reference.kind == Kind::GatewayClass {
+        return format!("{} {}", reference.kind, reference.name);
+    }
     let namespace = reference.namespace.as_deref().unwrap_or(own_namespace);
     let kind = if reference.kind == Kind::Gateway { String::new() } else { format!("{} ", reference.kind) };
     let section = reference.section_name.iter().map(|name| format!("/{name}"));

@@ -39,6 +39,7 @@ pub use crate::conditions::{
 pub use crate::filters::own::credential;
 pub use crate::inputs::last_good::{LastGood, MAX_BODY};
 pub use crate::inputs::parents::listener_set_of;
+pub use crate::inputs::record::recorded;
 pub use crate::inputs::referred::Referred;
 pub use crate::inputs::selectors::selects;
 pub use crate::notes::{Note, Notes};

@@ -360,8 +360,8 @@ pub struct ObservedGateway {
     pub has_workload: bool,
     /// The name of the workload, if it was created for an earlier GatewayClass.
     pub workload_name: Option<String>,
-    /// The [limits of listeners](crate::workload::listener_limits) that the Gateway's workload records, if any.
-    pub listener_limits: Option<String>,
+    /// What the Gateway's workload has [recorded](crate::recorded) of its last valid class and parameters, if anything.
+    pub record: Option<String>,
     /// Why Kubernetes cannot create pods for the Gateway ("pods `a` is forbidden: exceeded quota").
     pub pod_failure: Option<String>,
     /// Why the load balancer does not serve all of the Gateway's ports.

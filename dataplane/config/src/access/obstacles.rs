@@ -49,12 +49,19 @@ fn unwritten_header<'c>(listener: &Listener, guards: &[Guard<'c>], index: usize)
 impl AccessPolicy {
     /// Returns the invalid policy that stands in for this one where it has an obstacle. Exempt requests still pass.
     pub fn closed_by(&self, obstacle: Obstacle<'_>) -> Self {
+        self.with_fault(Fault { reason: "Invalid".into(), message: obstacle.to_string() })
+    }
+
+    /// Returns the policy with a fault in place of its checks.
+    pub fn with_fault(&self, fault: Fault) -> Self {
         Self {
+            audits: self.audits,
+            is_of_class: self.is_of_class,
             is_replaceable: self.is_replaceable,
             exempt: self.exempt.clone(),
             exempts_solvers: self.exempts_solvers,
             written_headers: self.written_headers.clone(),
-            ..Self::failing(Fault { reason: "Invalid".into(), message: obstacle.to_string() })
+            ..Self::failing(fault)
         }
     }
 

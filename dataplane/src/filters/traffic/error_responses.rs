@@ -20,6 +20,8 @@ pub(crate) struct Replacement {
     /// The status that the client gets; `None` keeps that of the error.
     status: Option<StatusCode>,
     source: Source,
+    /// Whether its policy targets the GatewayClass.
+    pub(super) is_of_class: bool,
 }
 
 #[derive(Debug)]
@@ -54,6 +56,7 @@ impl Replacement {
     /// Compiles an entry. Returns `None` if HTTP does not allow one of its values; translation has rejected those before.
     pub(super) fn compile(
         entry: &ErrorResponse,
+        is_of_class: bool,
         backend: &mut dyn FnMut(&BackendKey) -> BackendIndex,
     ) -> Option<Self> {
         let source = match &entry.action {
@@ -77,7 +80,7 @@ impl Replacement {
             Some(code) => Some(StatusCode::from_u16(code).ok().filter(|it| !it.is_informational())?),
             None => matches!(source, Source::Redirect(_)).then_some(StatusCode::FOUND),
         };
-        Some(Self { settings: entry.clone(), status, source })
+        Some(Self { settings: entry.clone(), status, source, is_of_class })
     }
 
     /// Returns whether it replaces a response of the gateway or of a backend.

@@ -73,6 +73,8 @@ pub(crate) struct BufferSize {
 pub(super) struct PolicyHeaders {
     pub(super) fixed: ResponseHeaders,
     pub(super) computed: ComputedHeaders,
+    /// Whether the GatewayClass enforces them, so that no filter may change them.
+    pub(super) is_final: bool,
 }
 
 /// A policy, and the number of its level.
@@ -107,11 +109,13 @@ impl Traffic {
             request_buffer: policy
                 .request_buffer
                 .map(|size| RequestBuffer { size, only_without_length: policy.buffers_only_without_length }),
-            error_responses: (policy.error_responses.as_ref())
-                .map(|all| all.iter().filter_map(|it| Replacement::compile(it, backend)).collect()),
+            error_responses: (policy.error_responses.as_ref()).map(|all| {
+                all.iter().filter_map(|it| Replacement::compile(it, policy.is_of_class, backend)).collect()
+            }),
             response_headers: policy.response_headers.as_ref().map(|it| {
                 let computed = ComputedHeaders::new(&policy.computed_headers).unwrap_or_default();
-                Arc::new(PolicyHeaders { fixed: ResponseHeaders::new(it), computed })
+                let is_final = policy.is_of_class && policy.enforce.contains(&TrafficField::ResponseHeaders);
+                Arc::new(PolicyHeaders { fixed: ResponseHeaders::new(it), computed, is_final })
             }),
         }
     }
@@ -213,7 +217,10 @@ impl PassedFilters<'_> {
     /// Returns what replaces a response with this status. `from` is who has made it: the gateway or a backend.
     #[inline]
     pub(crate) fn replacement(&self, status: StatusCode, from: ErrorSource) -> Option<&Replacement> {
-        self.traffic.as_ref()?.error_responses.as_ref()?.iter().find(|it| it.matches(status, from))
+        let found =
+            self.traffic.as_ref()?.error_responses.as_ref()?.iter().find(|it| it.matches(status, from));
+        // A team could name its application as the service for pages, and so serve the requests that its class refuses.
+        found.filter(|it| !(self.awaits_class_guards && it.calls_service() && !it.is_of_class))
     }
 
     /// Returns the headers that the computed entries of policies change in a response with this status.

@@ -7,7 +7,9 @@ use std::sync::{Arc, PoisonError, RwLock};
 
 use foldhash::HashMap;
 use postern_config::lingering::is_lingering;
-use postern_config::{BackendKey, Config, PolicyName, RouteName, SharedMap, TrafficField, TrafficPolicy};
+use postern_config::{
+    BackendKey, Config, PolicyName, Protocol, RouteName, SharedMap, TrafficField, TrafficPolicy,
+};
 
 use super::Traffic;
 use crate::backend::BackendIndex;
@@ -21,6 +23,8 @@ pub(crate) struct TrafficTable {
     listeners: Arc<HashMap<Box<str>, Arc<Traffic>>>,
     /// The largest limit on request bodies that any policy has, in bytes. A policy that lifts the limit counts as `u64::MAX`.
     largest_body: u64,
+    /// Whether the GatewayClass has guards, which then cover every listener.
+    pub(crate) has_class_guards: bool,
     /// What the rules with policies inherit, once it was needed. The configuration bounds their number.
     of_rules: RwLock<HashMap<RuleKey, Arc<Traffic>>>,
 }
@@ -77,11 +81,16 @@ impl TrafficTable {
             _ => (policies.values().filter_map(|it| it.request_body))
                 .fold(0, |largest, limit| if limit == 0 { u64::MAX } else { largest.max(limit) }),
         };
+        let first = config
+            .listeners
+            .iter()
+            .find(|(_, it)| matches!(it.protocol, Protocol::Http | Protocol::Https { .. }));
         let mut table = Self {
             config: Arc::clone(config),
             policies,
             listeners: Arc::default(),
             largest_body,
+            has_class_guards: first.is_some_and(|(name, _)| config.has_class_guard(name)),
             of_rules: RwLock::default(),
         };
         let is_same = |it: &&Self| {

@@ -22,6 +22,8 @@ use crate::kinds::{AnyObject, AnyRoute, Kind, ObjectSet, RouteObject, Scope};
 
 /// The kinds of policies that exist to refuse requests.
 pub const GUARD_KINDS: &[Kind] = &[Kind::AccessPolicy, Kind::RateLimitPolicy];
+/// The kinds of policies that can target a GatewayClass.
+pub const CLASS_POLICY_KINDS: [Kind; 3] = [Kind::AccessPolicy, Kind::RateLimitPolicy, Kind::TrafficPolicy];
 /// The kinds of backends, which can get TLS from a policy. A BackendTLSPolicy can target the first two.
 pub const BACKEND_KINDS: &[Kind] = &[Kind::Service, Kind::ServiceImport, Kind::XBackend];
 

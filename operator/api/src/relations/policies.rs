@@ -128,6 +128,8 @@ impl Relations {
         for target in named {
             let need = target.section().map_or(Need::Whole, |name| Need::Section(name.into()));
             self.targets.extend(self.chosen(&target.kind, None, &target.name, need));
+            self.labels
+                .extend(target.exempt_namespaces.iter().flat_map(|it| it.match_labels.keys().cloned()));
         }
         for selector in selectors {
             self.selected_kinds.extend(Kind::find(&selector.kind));

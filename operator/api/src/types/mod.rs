@@ -133,9 +133,14 @@ pub trait RouteSpec: ObjectSpec<Status = RouteStatus> {
 
 /// The common part of the specs of policies and XBackends, whose status has an entry for each ancestor.
 pub trait DescendantSpec: ObjectSpec<Status = PolicyStatus> {
-    /// The `targetRefs` of a policy. All targets are in the policy's namespace.
+    /// The `targetRefs` of a policy.
     fn target_refs(&self) -> &[PolicyTargetReference] {
         &[]
+    }
+
+    /// Returns whether the policy targets a GatewayClass.
+    fn is_for_class(&self) -> bool {
+        self.target_refs().iter().any(PolicyTargetReference::is_class)
     }
 
     /// The `targetSelectors` that select targets by their labels, which only Postern's own policies have.

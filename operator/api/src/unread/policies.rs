@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::{Keys, Mistake, Unread, bodies, caches, items};
 use crate::kinds::{AnyObject, Kind, WrongShape, parse};
-use crate::relations::{BACKEND_KINDS, GUARD_KINDS};
+use crate::relations::{BACKEND_KINDS, CLASS_POLICY_KINDS, GUARD_KINDS};
 use crate::types::{
     AccessPolicySpec, BackendPolicySpec, BackendSetting, BackendTlsPolicySpec, BackendTlsValidation,
     CertificateCheck, GuardMode, LabelRequirement, PolicyTargetReference, RateLimitPolicySpec,
@@ -25,14 +25,21 @@ pub(super) struct Targets {
 }
 
 impl Targets {
-    /// Selects all objects of these kinds in a namespace.
-    fn all_of(kinds: &[Kind]) -> Self {
-        Self { references: Vec::new(), selectors: kinds.iter().copied().map(all_of).collect() }
+    /// Selects all objects that a policy could target in its namespace, and names the GatewayClasses that can be read.
+    fn widest(policy: &Unread, kind: Kind) -> Self {
+        let named = items(&policy.value["spec"]["targetRefs"]).unwrap_or_default().iter();
+        let classes =
+            named.filter_map(|target| reference(target, kind)).filter(PolicyTargetReference::is_class);
+        Self {
+            references: classes.collect(),
+            selectors: target_kinds(kind).iter().copied().map(all_of).collect(),
+        }
     }
 
     /// Reads the targets of an invalid policy; `None` if it has none, or if an error may have changed any of them.
     pub(super) fn of(policy: &Unread) -> Option<Self> {
-        let (spec, kinds) = (&policy.value["spec"], target_kinds(policy.kind?));
+        let (spec, kind) = (&policy.value["spec"], policy.kind?);
+        let kinds = target_kinds(kind);
         // An error in a target's `group` or `kind` does not hide the target, because both are read leniently below.
         let is_harmless = |mistake: &&Mistake| {
             let in_targets =
@@ -43,14 +50,14 @@ impl Targets {
                 && mistake.field.split('.').nth(1).is_some_and(|list| spec[list].is_array())
         };
         let hides_target = |mistake: &Mistake| {
-            mistake.concerns("spec.targetRefs", &["targetRefs", "sectionName"])
+            mistake.concerns("spec.targetRefs", &["targetRefs", "sectionName", "GatewayClass"])
                 || mistake.concerns("spec.targetSelectors", &["targetSelectors", "matchLabels"])
                 || mistake.concerns("spec.targetRefs", &Vec::from_iter(kinds.iter().map(|it| it.as_str())))
         };
         if policy.mistakes.iter().filter(|mistake| !is_harmless(mistake)).any(hides_target) {
             return None;
         }
-        let references = items(&spec["targetRefs"])?.iter().map(|target| reference(target, kinds));
+        let references = items(&spec["targetRefs"])?.iter().map(|target| reference(target, kind));
         let selectors = items(&spec["targetSelectors"])?.iter().map(|target| selector(target, kinds));
         let read = Self {
             references: references.collect::<Option<_>>()?,
@@ -77,7 +84,7 @@ pub(super) fn may_have_tls(policy: &Unread) -> bool {
 pub(super) fn stand_in(policy: &Unread, kind: Kind) -> Option<AnyObject> {
     let known_targets = Targets::of(policy);
     let hides_its_targets = known_targets.is_none();
-    let targets = known_targets.unwrap_or_else(|| Targets::all_of(target_kinds(kind)));
+    let targets = known_targets.unwrap_or_else(|| Targets::widest(policy, kind));
     Some(match kind {
         Kind::AccessPolicy => AnyObject::AccessPolicy(policy.with_spec(AccessPolicySpec {
             target_refs: targets.references,
@@ -157,7 +164,7 @@ pub(super) fn without_unknown_tls(object: AnyObject) -> Result<AnyObject, WrongS
     }
 }
 
-/// Returns the kinds that a kind of policy can target.
+/// Returns the kinds that a kind of policy can target in its namespace.
 fn target_kinds(policy_kind: Kind) -> &'static [Kind] {
     match policy_kind {
         Kind::AccessPolicy => GUARDED_KINDS,
@@ -172,13 +179,15 @@ fn kind(target: &Value, kinds: &[Kind]) -> Option<Kind> {
     Kind::find_ignoring_case(target["kind"].as_str()?).filter(|kind| kinds.contains(kind))
 }
 
-fn reference(target: &Value, kinds: &[Kind]) -> Option<PolicyTargetReference> {
-    let kind = kind(target, kinds)?;
+fn reference(target: &Value, policy_kind: Kind) -> Option<PolicyTargetReference> {
+    let class = kind(target, &[Kind::GatewayClass]).filter(|_| CLASS_POLICY_KINDS.contains(&policy_kind));
+    let kind = class.or_else(|| kind(target, target_kinds(policy_kind)))?;
     Some(PolicyTargetReference {
         group: kind.group().into(),
         kind: kind.into(),
         name: target["name"].as_str().filter(|name| !name.is_empty())?.into(),
         section_name: target["sectionName"].as_str().map(Into::into),
+        exempt_namespaces: parse(&target["exemptNamespaces"]).ok(),
         unknown: UnknownFields::new(),
     })
 }

@@ -123,7 +123,7 @@ impl<'a> Protected<'a> {
             return self.guards.iter().any(|guard| guard.may_target(kind, &ObjectKey::new(namespace, name)));
         }
         self.guards.iter().any(|guard| {
-            let mut named = guard.target_refs.iter().filter(|target| target.kind != Kind::Gateway);
+            let mut named = guard.target_refs.iter().filter(|it| it.kind != Kind::Gateway && !it.is_class());
             guard.target_selectors.iter().any(|selector| selector.kind != Kind::Gateway)
                 || named.any(|target| {
                     Kind::find(&target.kind)

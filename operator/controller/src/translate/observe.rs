@@ -155,12 +155,12 @@ impl Reports {
         let is_usual = name.name == workload::name(&key.name, &gateway.spec.gateway_class_name);
         ObservedGateway {
             workload_name: (!is_usual).then(|| name.name.clone()),
-            listener_limits: self
+            record: self
                 .cluster
                 .managed
                 .get(&("ServiceAccount", name.clone()))
                 .filter(|account| workload::is_of(&account.metadata, gateway))
-                .and_then(|account| workload::listener_limits::recorded(&account.metadata)),
+                .and_then(|account| postern_translate::recorded(&account.metadata)),
             pod_failure: pod_owners().find_map(failures::of_pods),
             load_balancer_failure: service.and_then(|service| failures::of_load_balancer(service)),
             has_workload: pod_owners().any(|owner| is_made_by(controller, &owner.metadata)),

@@ -13,12 +13,13 @@ use postern_config::{
     AccessPolicy, AuthorizationRule, Config, Filter, Guard, HeaderMatch, Limit, ObjectKey, OnFailure,
     PathMatch, Quota, RateLimitPolicy, RouteKind, RouteMatch,
 };
-use postern_translate::{HiddenClients, Plan};
+use postern_translate::HiddenClients;
 
 use super::entry::{Entry, Selector};
 use super::exits::{Exit, Kind};
 use crate::describe::access::Protection;
 use crate::describe::shields::Shield;
+use crate::input::Input;
 
 /// One expectation of an `every` test, which has to hold for all requests that the test selects.
 #[derive(Clone, Copy, Eq, PartialEq)]
@@ -74,6 +75,7 @@ type Regions = Vec<Rc<Region>>;
 /// One expectation of an `every` test, applied to the selected requests of one Gateway.
 pub(super) struct Scope<'c> {
     pub gateway: &'c ObjectKey,
+    class: &'c str,
     pub config: &'c Config,
     pub entry: &'c Entry,
     pub claim: Claim<'c>,
@@ -92,7 +94,8 @@ pub(super) struct Scope<'c> {
 }
 
 impl<'c> Scope<'c> {
-    pub fn new(gateway: &'c ObjectKey, plan: &'c Plan, entry: &'c Entry, claim: Claim<'c>) -> Self {
+    pub fn new(input: &'c Input, gateway: &'c ObjectKey, entry: &'c Entry, claim: Claim<'c>) -> Self {
+        let plan = &input.translation.plans[gateway];
         let (config, hidden_clients) = (&*plan.config, &*plan.hidden_clients);
         let misled = config.access_policies.iter().filter(|_| !hidden_clients.is_empty());
         let sees_clients = !config
@@ -111,6 +114,7 @@ impl<'c> Scope<'c> {
         let limiting = config.rate_limit_policies.iter().filter(|_| claim == Claim::RateLimit);
         Self {
             gateway,
+            class: input.class_of(gateway),
             config,
             entry,
             claim,
@@ -291,7 +295,7 @@ impl<'c> Scope<'c> {
 
     /// Returns whether a rule's backend, mirror or response has the Gateway, the port and the backend that a selector asks for.
     fn applies(&self, selector: &Selector, exit: &Exit<'c>) -> bool {
-        selector.gateway.as_ref().is_none_or(|gateway| gateway == self.gateway)
+        selector.has_gateway(self.gateway, self.class)
             && selector.port.is_none_or(|port| port == exit.listener.port.number)
             && selector
                 .backend

@@ -172,12 +172,20 @@ fn show(scope: &Scope<'_>, request: &SampleRequest, exit: &Exit<'_>) -> Countere
             .zip(exit.backend)
             .and_then(|(named, backend)| named.condition_for(backend)),
     );
+    // The Gateways of a class belong to many teams.
+    let place = scope
+        .entry
+        .every
+        .class
+        .as_ref()
+        .map(|_| format!(" at Gateway {}", scope.gateway))
+        .unwrap_or_default();
     Counterexample {
         part: scope.claim.part(),
         gateway: scope.gateway.to_string(),
         request: sample,
         command,
-        outcome: format!("a {noun} {flaw}: {}", describe(exit)),
+        outcome: format!("a {noun} {flaw}{place}: {}", describe(exit)),
         client: None,
         conditions,
     }

@@ -30,6 +30,8 @@ pub struct Entry {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 pub(super) struct Selector {
+    /// The name of a GatewayClass.
+    pub class: Option<String>,
     pub gateway: Option<ObjectKey>,
     pub port: Option<u16>,
     pub host: Option<Hostname>,
@@ -102,8 +104,9 @@ impl Entry {
 /// Names the test, as in `every {backend: shop/admin}`.
 impl fmt::Display for Entry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Selector { gateway, port, host, method, path, path_prefix, backend } = &self.every;
+        let Selector { class, gateway, port, host, method, path, path_prefix, backend } = &self.every;
         let fields = [
+            class.as_ref().map(|class| format!("class: {class}")),
             gateway.as_ref().map(|gateway| format!("gateway: {gateway}")),
             port.map(|port| format!("port: {port}")),
             host.as_ref().map(|host| format!("host: {host}")),
@@ -132,6 +135,12 @@ impl Selector {
             )),
             None => method(self.method.as_ref()?).err(),
         }
+    }
+
+    /// Returns whether the selector can select requests at a Gateway of a class.
+    pub fn has_gateway(&self, gateway: &ObjectKey, class: &str) -> bool {
+        self.gateway.as_ref().is_none_or(|own| own == gateway)
+            && self.class.as_ref().is_none_or(|own| own == class)
     }
 
     pub fn has_path(&self) -> bool {

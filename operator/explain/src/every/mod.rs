@@ -9,6 +9,7 @@ mod entry;
 mod exits;
 mod omissions;
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use postern_compare::{self as compare, SampleRequest};
@@ -50,7 +51,8 @@ enum Found {
 
 /// Runs an `every` test on all Gateways that it selects. Fails if it names one that Postern does not serve.
 pub fn prove(input: &Input, entry: &Entry) -> Result<Proof, GatewayError> {
-    let gateways = input.plans(entry.every.gateway.as_ref())?;
+    let mut gateways = input.plans(entry.every.gateway.as_ref())?;
+    gateways.retain(|(gateway, _)| entry.every.has_gateway(gateway, input.class_of(gateway)));
     let mut entry = entry.clone();
     // The backend in `every` also stands for all backends that may share its endpoints. A backend in `except` stands only for
     // itself.
@@ -59,7 +61,7 @@ pub fn prove(input: &Input, entry: &Entry) -> Result<Proof, GatewayError> {
     let mut proof = Proof::default();
     let mut possible_grounds = BTreeSet::new();
     for claim in Claim::all(entry) {
-        let found = match refute(input, &gateways, entry, claim, &mut possible_grounds)? {
+        let found = match refute(input, &gateways, entry, claim, &mut possible_grounds) {
             Found::Nothing => continue,
             Found::Undecided(why) => format!("no proof: {why}"),
             Found::Request(example) => {
@@ -86,8 +88,8 @@ pub fn prove(input: &Input, entry: &Entry) -> Result<Proof, GatewayError> {
 /// Returns the rules that serve requests which an `every` test selects.
 pub fn rules(input: &Input, entry: &Entry) -> BTreeSet<String> {
     let mut rules = BTreeSet::new();
-    for (gateway, plan) in &input.translation.plans {
-        let scope = Scope::new(gateway, plan, entry, Claim::Unreached);
+    for gateway in input.translation.plans.keys() {
+        let scope = Scope::new(input, gateway, entry, Claim::Unreached);
         search(input, &scope, &mut |_| (), &mut |_, exit| {
             rules.extend(exit.rule_name().map(|(route, index)| describe::rule(route, index)));
             false
@@ -110,7 +112,6 @@ fn grounds(
     let (mut is_selecting, mut obstacle) = (false, None);
     let mut grounds = BTreeSet::new();
     for &(gateway, config) in gateways {
-        let plan = &input.translation.plans[gateway];
         let named = entry.every.backend.as_ref();
         if let Some(backend) = named.and_then(|named| exits::called(config).find(|backend| named.is(backend)))
         {
@@ -120,8 +121,8 @@ fn grounds(
         }
         if !is_selecting || grounds.len() < wanted {
             let claims =
-                Vec::from_iter(Claim::all(entry).map(|claim| Scope::new(gateway, plan, entry, claim)));
-            let scope = Scope::new(gateway, plan, entry, Claim::Unreached);
+                Vec::from_iter(Claim::all(entry).map(|claim| Scope::new(input, gateway, entry, claim)));
+            let scope = Scope::new(input, gateway, entry, Claim::Unreached);
             obstacle = obstacle.or(search(input, &scope, &mut |_| (), &mut |_, exit| {
                 is_selecting = true;
                 grounds.extend(claims.iter().flat_map(|scope| scope.grounds(exit)));
@@ -140,11 +141,12 @@ fn refute(
     entry: &Entry,
     claim: Claim<'_>,
     possible_grounds: &mut BTreeSet<String>,
-) -> Result<Found, GatewayError> {
+) -> Found {
     let mut doubt = None;
     for &(gateway, _) in gateways {
-        let pipeline = input.tables.explainer(input, gateway)?;
-        let scope = Scope::new(gateway, &input.translation.plans[gateway], entry, claim);
+        // Most Gateways have no suspect, and so need no pipeline.
+        let pipeline = LazyCell::new(|| input.tables.explainer(input, gateway));
+        let scope = Scope::new(input, gateway, entry, claim);
         let (mut example, mut suspects) = (None, 0);
         let obstacle = search(
             input,
@@ -152,7 +154,8 @@ fn refute(
             &mut |exit| possible_grounds.extend(scope.grounds(exit)),
             &mut |request, exit| {
                 suspects += 1;
-                match confirm::confirm(&scope, &pipeline, request, exit) {
+                let pipeline = pipeline.as_ref().map_err(ToString::to_string);
+                match pipeline.and_then(|pipeline| confirm::confirm(&scope, pipeline, request, exit)) {
                     Ok(confirmed) => example = Some(confirmed),
                     Err(why) => _ = doubt.get_or_insert(why),
                 }
@@ -160,11 +163,11 @@ fn refute(
             },
         );
         if let Some(example) = example {
-            return Ok(Found::Request(Box::new(example)));
+            return Found::Request(Box::new(example));
         }
         doubt = doubt.or(obstacle);
     }
-    Ok(doubt.map_or(Found::Nothing, Found::Undecided))
+    doubt.map_or(Found::Nothing, Found::Undecided)
 }
 
 /// Calls `visit` with the requests and connections that could break a test, until it returns `true`. If some requests could not

@@ -121,6 +121,11 @@ impl Input {
         parents.map(|(_, key)| key).collect()
     }
 
+    /// Returns the name of a Gateway's class.
+    pub fn class_of(&self, gateway: &ObjectKey) -> &str {
+        self.snapshot.objects.gateways.get(gateway).map_or("", |it| &it.spec.gateway_class_name)
+    }
+
     /// Returns the file and the line of an object.
     pub fn origin(&self, kind: Kind, key: &ObjectKey) -> Option<String> {
         self.origins.get(&(kind, key.clone())).map(ToString::to_string)

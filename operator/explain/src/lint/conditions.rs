@@ -152,7 +152,8 @@ fn missing_targets(linted: &Linted) -> Reported {
             Some(Protection::Guard | Protection::Audit) => false,
             _ => continue,
         };
-        for (index, target) in guard.target_refs.iter().enumerate() {
+        // The status has an entry for each GatewayClass.
+        for (index, target) in guard.target_refs.iter().enumerate().filter(|(_, target)| !target.is_class()) {
             let Some(kind) = Kind::find(&target.kind) else { continue };
             let key = ObjectKey::new(&guard.key.namespace, &target.name);
             if objects.get(kind, &key).is_some() || objects.invalid.contains_key(&(kind, key.clone())) {

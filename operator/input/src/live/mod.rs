@@ -352,6 +352,8 @@ impl Reading {
             format!("Gateway {} cannot be read, so its routes and policies have the status that the cluster reports", first_few(gateways))
         });
         lines.extend(limited.map(|line| Notice { hint, ..line }));
+        let of_classes = input.gaps.iter().filter(|gap| gap.reach == Reach::Adds);
+        lines.extend(of_classes.map(|gap| Notice::warning(gap.to_string())));
         let pages = self
             .unreadable
             .iter()
@@ -385,6 +387,9 @@ impl Reading {
         let has_errors = !self.left_out.is_empty() || self.has_no_gateway_api();
         let mut gaps =
             gaps::parents::of_cluster(&self.objects, |kind, namespace| self.may_read(kind, namespace));
+        gaps.extend(gaps::classes::of_cluster(&self.objects, |kind, namespace| {
+            self.may_read(kind, namespace)
+        }));
         if has_errors || !self.limits.is_empty() {
             let hint = if has_errors { "see the errors" } else { "get permission to list all of them" };
             gaps.push(Gap::new(Reach::Doubt, "some objects of the cluster were not read", hint));

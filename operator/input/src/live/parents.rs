@@ -1,9 +1,11 @@
 //! Handles the Gateways that the user may not read. No status can be computed for the routes and policies that are attached to
-//! such a Gateway, so the status that they have in the cluster is shown.
+//! such a Gateway, so the status that they have in the cluster is shown. The same holds for a Gateway whose class has policies
+//! that the user may not read.
 
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
+use postern_explain::gaps::classes;
 use postern_explain::gaps::parents::missing;
 use postern_translate::api::ParentReference;
 use postern_translate::kinds::Kind;
@@ -45,13 +47,18 @@ pub fn keep_statuses(wanted: &mut Statuses, snapshot: &Snapshot, may_read: impl 
         }
         wanted.descendants.set(&name, (!all.ancestors.is_empty()).then(|| Arc::new(all)));
     }
+    let is_covered = |key: &ObjectKey| {
+        objects
+            .gateways
+            .get(key)
+            .is_some_and(|gateway| classes::unreadable(gateway, &may_read).next().is_some())
+    };
+    for key in objects.gateways.keys().filter(|key| is_covered(key)) {
+        wanted.gateways.set(key, stored.gateways.get(key).cloned());
+    }
     for (key, set) in &objects.listener_sets {
-        if set
-            .spec
-            .parent_ref
-            .gateway(&key.namespace)
-            .is_some_and(|it| !may_read(Kind::Gateway, &it.namespace))
-        {
+        let gateway = set.spec.parent_ref.gateway(&key.namespace);
+        if gateway.is_some_and(|it| !may_read(Kind::Gateway, &it.namespace) || is_covered(&it)) {
             wanted.listener_sets.set(key, stored.listener_sets.get(key).cloned());
         }
     }

@@ -1,7 +1,5 @@
 //! The Kubernetes objects that run a Gateway's data plane, and the warnings about them.
 
-use std::sync::Arc;
-
 use postern_api::types::{Gateway, GatewayClass, PosternParametersSpec};
 use postern_config::{Config, ObjectKey};
 use serde_json::Value;
@@ -18,7 +16,7 @@ use crate::workload::{self, Workload, existing};
 #[derive(Default)]
 pub(super) struct Deployed {
     /// The Kubernetes objects that run the Gateway's pods; `None` without a cluster.
-    pub(super) workload: Option<Arc<Workload>>,
+    pub(super) workload: Option<Workload>,
     pub(super) hidden_clients: Option<HiddenClients>,
     /// Warnings about existing Services that do not fit the Gateway's pods.
     pub(super) mismatches: Vec<String>,
@@ -74,7 +72,7 @@ impl Deployed {
             hidden_clients: HiddenClients::of(&workload, service, parameters, false),
             mismatches: mismatches.unwrap_or_default(),
             notes: remarks.into_iter().flatten().map(note).collect(),
-            workload: Some(Arc::new(workload)),
+            workload: Some(workload),
         })
     }
 }

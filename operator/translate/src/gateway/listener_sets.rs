@@ -2,13 +2,11 @@
 
 use std::sync::Arc;
 
-use postern_api::types::{
-    Gateway, GatewaySpec, ListenerSet, ListenerSetSpec, Namespace, PosternParametersSpec,
-};
+use postern_api::types::{Gateway, GatewaySpec, ListenerSet, ListenerSetSpec, Namespace};
 use postern_config::ObjectKey;
 
 use super::listeners::OurListener;
-use super::{classes, conflicts, listeners, ports, tls_options};
+use super::{classes, conflicts, listeners, tls_options};
 use crate::inputs::namespaces::AllowedNamespaces;
 use crate::inputs::parents::ParentKey;
 use crate::inputs::{Inputs, Memo};
@@ -17,7 +15,6 @@ use crate::notes::Note;
 use crate::parameters::limits;
 use crate::refusal::{Reason, Refusal, not_understood};
 use crate::stage::{Context, OfObject};
-use crate::workload::listener_limits;
 
 /// All ListenerSets by name.
 pub(crate) type ListenerSets = Memo<ObjectKey, ListenerSetResult>;
@@ -97,7 +94,7 @@ impl OfObject for ListenerSetResult {
 fn limit(inputs: &Inputs<'_>, key: &ObjectKey, gateway: &GatewaySpec, listeners: &mut [Arc<OurListener>]) {
     let allowed = match classes::parameters(inputs, key, gateway) {
         Ok(class) => class.as_ref().and_then(limits::of_listener_sets),
-        Err(_) => listener_limits::last_valid(inputs, key).and_then(|last| last.listener_sets),
+        Err(_) => inputs.last_valid(key).and_then(|last| last.parameters.listener_sets),
     };
     let Some(allowed) = allowed else { return };
     for listener in listeners {
@@ -157,17 +154,16 @@ fn admit(
 }
 
 /// Merges the listeners of a Gateway and of its ListenerSets, and resolves their conflicts. Data planes get none of them unless
-/// the Gateway `is_served`. `parameters` are those that its pods run with, if known.
+/// the Gateway `is_served`. `judge` applies to each listener what the Gateway's class and parameters demand.
 pub(crate) fn merge(
-    gateway: &ObjectKey,
     own: &[Arc<OurListener>],
     sets: &[(&ObjectKey, &ListenerSetResult)],
-    parameters: Option<&PosternParametersSpec>,
+    judge: impl Fn(&Arc<OurListener>) -> Arc<OurListener>,
     is_served: bool,
     refusal: Option<&Refusal>,
 ) -> (Vec<Arc<OurListener>>, Vec<OurListenerSet>) {
     let objects = std::iter::once(own).chain(sets.iter().map(|(_, set)| set.listeners.as_slice()));
-    let objects = Vec::from_iter(objects.map(|listeners| ports::judge(gateway, listeners, parameters)));
+    let objects = Vec::from_iter(objects.map(|listeners| Vec::from_iter(listeners.iter().map(&judge))));
     let mut settled = conflicts::settle(&Vec::from_iter(objects.iter().map(Vec::as_slice)));
     if !is_served {
         settled.iter_mut().flatten().for_each(|listener| *listener = Arc::new(listener.withdrawn()));

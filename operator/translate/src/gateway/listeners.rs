@@ -7,10 +7,11 @@ use postern_api::kinds::routes_over;
 use postern_api::types::{CertificateMode, GROUP, GatewaySpec, Listener, ProtocolType};
 use postern_config::{
     self as config, Authority, AuthorityKey, CertificateKey, ClientValidation, Filter, Hostname, ObjectKey,
-    Port, Protocol, RouteKind,
+    Port, Protocol, RouteKind, TlsVersion,
 };
 
 use super::tls_options::{self, TlsOptions};
+use super::tls_parameters::CIPHER_SUITES;
 use super::{clients, drop_in, unsupported};
 use crate::conditions::UNCOVERED_HOST;
 use crate::filters::PreRoutingFilters;
@@ -256,6 +257,21 @@ impl OurListener {
         let exposure = if self.offer.exposure == Exposure::None { Exposure::None } else { Exposure::Claim };
         let offer = Arc::new(ParentListener { exposure, ..ParentListener::clone(&self.offer) });
         Self { offer, refusal: Some(refusal.clone()), ..self.clone() }
+    }
+
+    /// Returns a copy of the listener that accepts only TLS 1.3, if it terminates TLS. The copy is refused if no suite is left.
+    pub(super) fn with_tls13(&self) -> Self {
+        let mut raised = self.clone();
+        if matches!(self.protocol, ProtocolType::Https | ProtocolType::Tls) && !self.is_passthrough {
+            raised.options.parameters.min_version = Some(TlsVersion::Tls13);
+        }
+        if raised.refusal.is_some() || raised.options.parameters.usable_suites().next().is_some() {
+            return raised;
+        }
+        raised.closed(&Reason::UnsupportedValue.because(format!(
+            "`{CIPHER_SUITES}` leaves no suite of TLS 1.3, which `tls.minVersion` of the parameters requires: add one, such as {}",
+            config::CipherSuite::Aes128
+        )))
     }
 
     /// Returns a copy of the listener that is left out of the data planes' configuration.

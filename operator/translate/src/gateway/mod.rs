@@ -1,5 +1,6 @@
 //! Translates Gateways: their classes, listeners and ListenerSets, and the configuration that each has before any route attaches.
 
+pub(crate) mod class_guards;
 pub(crate) mod classes;
 pub(crate) mod clients;
 mod conflicts;
@@ -21,12 +22,14 @@ use postern_api::types::{BackendParameters, Gateway, GatewaySpec, GatewayStatusA
 use postern_config::{CertificateKey, Config, ObjectKey};
 use postern_convert::ingress_nginx::GatewaySettings;
 
+use self::class_guards::ClassGuards;
 use self::deployed::Deployed;
 use self::drop_in::Replaced;
 pub(crate) use self::drop_in::Replacements;
 use self::listener_sets::{ListenerSets, OurListenerSet};
 use self::listeners::OurListener;
 use crate::inputs::parents::{Exposure, ParentKey, Parents};
+use crate::inputs::record::{self, GuardRecord};
 use crate::inputs::{Changes, Inputs, Memo, Refreshed};
 use crate::installation::publishing::Publishings;
 use crate::installation::streams::{self, Streams};
@@ -155,7 +158,9 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let class = classes::parameters(inputs, key, spec);
     let streams = Streams::of(inputs, key);
     let replaced = Replaced::by(context, key).map(|replaced| replaced.clone().with(&streams));
-    let merged = class.clone().and_then(|class| parameters(inputs, key, spec, class, replaced.as_ref()));
+    let guards = ClassGuards::of(inputs, key);
+    let merged =
+        class.clone().and_then(|class| parameters(inputs, key, spec, class, replaced.as_ref(), &guards));
     let (parameters, invalid) = match merged {
         Ok(parameters) => (parameters, None),
         Err(refusal) => (GatewayParameters::fallback(class.clone()), Some(refusal)),
@@ -167,7 +172,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let backends = backends.or(parameters.spec.backends).unwrap_or_default();
     // A running Gateway is left as it is while its parameters are invalid, so that the mistake drops no requests.
     let keeps_on = invalid.is_some() && inputs.settings.is_in_cluster();
-    let last_valid = keeps_on.then(|| workload::listener_limits::last_valid(inputs, key)).flatten();
+    let last_valid = keeps_on.then(|| inputs.last_valid(key)).flatten().map(|record| record.parameters);
     let of_pods = (inputs.settings.is_in_cluster() && invalid.is_none()).then_some(&parameters.spec);
     let of_pods = of_pods.or(last_valid.as_ref());
     let unsupported = unsupported::gateway(spec);
@@ -191,20 +196,29 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let own = &[own, of_streams.as_slice()].concat();
     let sets = context.results::<ListenerSets>();
     let sets = inputs.listener_sets(key).iter().filter_map(|set| Some((*set, sets.get(inputs, set)?)));
+    let needs_tls13 = last_valid.iter().chain([&parameters.spec]).any(tls_parameters::require_tls13);
+    let judge = |listener: &Arc<OurListener>| {
+        let listener = guards.judge(&ports::judge(key, listener, of_pods));
+        if needs_tls13 { Arc::new(listener.with_tls13()) } else { listener }
+    };
     let (listeners, listener_sets) =
-        listener_sets::merge(key, own, &sets.collect::<Vec<_>>(), of_pods, is_served, refusal.as_ref());
+        listener_sets::merge(own, &sets.collect::<Vec<_>>(), judge, is_served, refusal.as_ref());
     let mut config = config(listeners.iter().chain(listener_sets.iter().flat_map(|set| &set.listeners)));
     http3::add_to(&mut config, inputs, of_pods.unwrap_or(&parameters.spec));
     backend::zones::add_to(&mut config, inputs, (key, spec), backends);
     let (no_collector, telemetry_policy) = telemetry::add_to(&mut config, context, key, &parameters);
     let unresolved =
         unresolved.or_else(|| unresolved_clients(inputs, key, spec, &listener_sets)).or(no_collector);
-    let class = class.ok().flatten().map(|found| found.spec);
+    let (home, class) = class.ok().flatten().map(|found| (found.namespace, found.spec)).unzip();
     let deployed = refusal
         .map_or_else(|| Deployed::new(inputs, (key, &**object), class, &parameters.spec, &config), Err);
-    let (Deployed { workload, hidden_clients, mismatches, notes: of_workload }, refusal) =
+    let (Deployed { mut workload, mut hidden_clients, mismatches, notes: of_workload }, refusal) =
         listeners::split(deployed, Deployed::default());
     notes.extend(of_workload);
+    // A team's choice of a Service that hides clients must not make the class's guard judge the addresses of nodes.
+    if let Some(hidden) = hidden_clients.as_mut().filter(|_| guards.of_addresses().is_some()) {
+        hidden.is_unintended = !hidden.is_assumed;
+    }
     let of_pods = of_pods.unwrap_or(&parameters.spec);
     let existing = workload::existing::of_gateway(of_pods, key);
     let has_lasting_address = existing.is_some() || of_pods.daemon_set.is_some();
@@ -232,7 +246,17 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
         hidden_clients.extend(HiddenClients::behind_proxies(&parameters.spec));
         hidden_clients.extend(HiddenClients::forged(&parameters.spec));
     }
-    let hidden_ports = HiddenClients::ports(&hidden_clients, &config);
+    let mut hidden_ports = HiddenClients::ports(&hidden_clients, &config);
+    if let Some(workload) = &mut workload {
+        let guards = GuardRecord {
+            class: home.map(|home| ObjectKey::new(home, &spec.gateway_class_name)),
+            hidden_clients: hidden_ports.clone(),
+            has_addresses_of_class: guards.of_addresses().is_some(),
+        };
+        record::write(&parameters.spec, &guards, &mut workload.service_account.metadata);
+    } else if inputs.settings.is_in_cluster() {
+        hidden_ports = guards.hidden_ports(inputs.last_valid(key), &config).or(hidden_ports);
+    }
     config.hidden_clients.extend(hidden_ports.map(|ports| ("ports".to_owned(), Arc::new(ports))));
     Some(OurGateway {
         risk: risk.map(|risk| {
@@ -250,7 +274,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
         telemetry_policy,
         plan: Plan {
             config: Arc::new(config),
-            workload,
+            workload: workload.map(Arc::new),
             has_lasting_address,
             variables,
             pod_variables,
@@ -292,6 +316,7 @@ fn parameters(
     gateway: &GatewaySpec,
     class: Option<Found<'_>>,
     replaced: Option<&Replaced>,
+    guards: &ClassGuards<'_>,
 ) -> Result<GatewayParameters, Refusal> {
     if let Some((field, reserved)) = gateway.infrastructure.as_ref().and_then(workload::reserved_key) {
         return Err(Reason::Invalid.because(format!(
@@ -302,9 +327,13 @@ fn parameters(
         .parameters_ref()
         .map(|reference| parameters::of_gateway(inputs, &key.namespace, reference))
         .transpose()?;
+    let mut kept = own.as_ref().map(|own| own.spec.clone()).unwrap_or_default();
+    let ignored = guards.remove_address_sources(&mut kept);
+    let own = own.map(|own| Found { namespace: own.namespace, spec: &kept });
     let below = replaced.map(|replaced| replaced.parameters(inputs)).transpose()?;
     let mut merged =
         parameters::limits::merged_within_limits(inputs, &key.namespace, gateway, below, class, own)?;
+    merged.warnings.extend(ignored);
     let drain = replaced.map(|_| GatewaySettings::DRAIN_SECONDS);
     drain::choose(&mut merged.spec, key, inputs.settings.is_in_cluster(), drain);
     let namespaces = merged.spec.daemon_set.as_ref().and_then(|it| it.namespaces.as_ref());

@@ -10,21 +10,17 @@ use crate::inputs::parents::Exposure;
 use crate::refusal::{Reason, Refusal};
 use crate::workload::{admin_port, existing, metrics_port};
 
-/// Returns the listeners, with a refusal on each whose port the `parameters` reserve or forbid. Without `parameters`, none is
-/// refused.
+/// Returns a listener, with a refusal if the `parameters` reserve or forbid its port.
 pub(super) fn judge(
     gateway: &ObjectKey,
-    listeners: &[Arc<OurListener>],
+    listener: &Arc<OurListener>,
     parameters: Option<&PosternParametersSpec>,
-) -> Vec<Arc<OurListener>> {
-    let judged = listeners.iter().map(|listener| {
-        let is_served = listener.offer.exposure != Exposure::None;
-        match parameters.filter(|_| is_served).and_then(|it| refusal(gateway, listener.offer.port, it)) {
-            Some(refusal) => Arc::new(OurListener { refusal: Some(refusal), ..listener.withdrawn() }),
-            None => listener.clone(),
-        }
-    });
-    judged.collect()
+) -> Arc<OurListener> {
+    let is_served = listener.offer.exposure != Exposure::None;
+    match parameters.filter(|_| is_served).and_then(|it| refusal(gateway, listener.offer.port, it)) {
+        Some(refusal) => Arc::new(OurListener { refusal: Some(refusal), ..listener.withdrawn() }),
+        None => listener.clone(),
+    }
 }
 
 fn refusal(gateway: &ObjectKey, port: u16, parameters: &PosternParametersSpec) -> Option<Refusal> {

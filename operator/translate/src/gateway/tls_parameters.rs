@@ -1,5 +1,6 @@
-//! Reads the `tls.options` that restrict the TLS versions, cipher suites and groups of a listener.
+//! Reads the `tls.options` and the parameters that restrict the TLS versions, cipher suites and groups of a listener.
 
+use postern_api::types::{MinTlsVersion, PosternParametersSpec};
 use postern_config::{CipherSuite, KeyExchangeGroup, TlsParameters, TlsVersion};
 
 use crate::tls::names;
@@ -49,6 +50,11 @@ pub(crate) fn read<'a>(
         ));
     }
     Ok((parameters, warnings))
+}
+
+/// Returns whether parameters require TLS 1.3 of all listeners.
+pub(super) fn require_tls13(parameters: &PosternParametersSpec) -> bool {
+    parameters.tls.is_some_and(|tls| tls.min_version == Some(MinTlsVersion::Tls13))
 }
 
 /// Fails if no cipher suite works with the TLS versions and the certificates. Returns a warning if the suites leave only one of

@@ -7,6 +7,7 @@ use postern_api::types::ConfigMap;
 use postern_api::{kinds, types};
 use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 
+use super::class_policies::ClassPolicies;
 use super::dependency::{Subject, Topic};
 use super::foreign::ForeignGuards;
 use super::parents::Parents;
@@ -29,6 +30,7 @@ pub(crate) struct Previous {
     usage: Usage,
     pub(super) slices: Slices,
     pub(super) targets: Targets,
+    pub(super) class_policies: ClassPolicies,
     pub(super) foreign: ForeignGuards,
     /// Changes that an earlier comparison has found, and that are not translated yet.
     changes: Changes,
@@ -57,11 +59,13 @@ impl Previous {
         changes.follow_policies(&mut self.targets, [&previous, &self.objects]);
         self.usage.refresh(&snapshot.settings, [&previous, &self.objects], &mut changes);
         self.foreign.refresh([&previous, &self.objects], &mut changes);
-        self.follow_workloads(&snapshot.observed, &mut changes);
+        let records_changed = self.follow_workloads(&snapshot.observed, &mut changes);
+        self.class_policies.refresh(snapshot, records_changed, &mut changes);
         changes
     }
 
-    fn follow_workloads(&mut self, observed: &Observed, changes: &mut Changes) {
+    /// Notes the changed names and records of workloads. Returns whether any record has changed.
+    fn follow_workloads(&mut self, observed: &Observed, changes: &mut Changes) -> bool {
         let now = match observed {
             Observed::Known(gateways) => gateways.clone(),
             Observed::Assumed => SharedMap::default(),
@@ -72,11 +76,12 @@ impl Previous {
             old != new
         });
         changes.note(renamed.map(|change| Subject::WorkloadName(change.key)));
-        let limited = before.changes(&self.observed).filter(|change| {
-            let [old, new] = [change.old, change.new].map(|gateway| gateway?.listener_limits.as_ref());
+        let recorded = Vec::from_iter(before.changes(&self.observed).filter(|change| {
+            let [old, new] = [change.old, change.new].map(|gateway| gateway?.record.as_ref());
             old != new
-        });
-        changes.note(limited.map(|change| Subject::ListenerLimits(change.key)));
+        }));
+        changes.note(recorded.iter().map(|change| Subject::Record(change.key)));
+        !recorded.is_empty()
     }
 
     /// Stores changes that `compare` has found and that were not translated, so that its next call returns them too.
@@ -145,8 +150,13 @@ impl Changes {
             let of_kind = keys.iter().flat_map(|key| index.refresh(&(*kind, key.clone()), states[1]));
             targets.extend(of_kind.map(|target| (*kind, target)));
         }
-        self.note(targets.iter().map(|(kind, target)| Subject::Policies(*kind, target)));
-        self.targets.append(&mut BTreeSet::from_iter(targets));
+        targets.into_iter().for_each(|(kind, target)| self.add_policy_target(kind, target));
+    }
+
+    /// Records that policies of a kind were added to a target, removed from it or changed.
+    pub(super) fn add_policy_target(&mut self, kind: Kind, target: Target) {
+        self.note([Subject::Policies(kind, &target)]);
+        self.targets.insert((kind, target));
     }
 
     /// Records that a policy's target may now be served by other Gateways, or served differently.

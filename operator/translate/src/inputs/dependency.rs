@@ -39,8 +39,10 @@ pub(super) enum Subject<'a> {
     WorkloadName(&'a ObjectKey),
     /// The status of a Service.
     ServiceStatus(&'a ObjectKey),
-    /// The listener limits that are recorded on a Gateway's workload.
-    ListenerLimits(&'a ObjectKey),
+    /// What is recorded on a Gateway's workload.
+    Record(&'a ObjectKey),
+    /// Which policies a Gateway inherits from its class, and what they demand of it.
+    ClassPolicies(&'a ObjectKey),
 }
 
 /// The hash of a [`Subject`], which takes a fraction of its memory. A collision only recomputes a result needlessly.

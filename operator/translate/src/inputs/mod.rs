@@ -3,6 +3,7 @@
 
 pub(crate) mod annotated;
 mod changes;
+pub(crate) mod class_policies;
 mod dependency;
 pub(crate) mod disjoint_sets;
 pub(crate) mod foreign;
@@ -14,6 +15,7 @@ pub(crate) mod namespaces;
 pub(crate) mod parents;
 mod parsed;
 mod quotas;
+pub(crate) mod record;
 pub(crate) mod referred;
 pub(crate) mod selectors;
 mod slices;
@@ -42,14 +44,16 @@ use serde_json::Value;
 use slices::Slices;
 use targets::{Target, TargetEntry, Targets};
 
+use self::class_policies::{ClassPolicies, Inherited};
 use self::foreign::ForeignGuards;
 use self::grants::{Grants, Reference, Referrer};
 use self::parents::{ParentKey, ParentListener, Parents};
+use self::record::Record;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::{Absence, LastContents, Observed, Settings, Snapshot, UNWATCHED};
 
 /// Everything that translation reads. Of what the cluster reports, it exposes only whether a Gateway's workload exists, its name,
-/// and the limits on listeners that are recorded on it. Only statuses may depend on the rest of what the cluster reports.
+/// and what is recorded on it. Only statuses may depend on the rest of what the cluster reports.
 pub(crate) struct Inputs<'a> {
     /// The controller's settings. Changing them invalidates all cached results.
     pub(crate) settings: &'a Settings,
@@ -65,6 +69,7 @@ pub(crate) struct Inputs<'a> {
     listener_sets: OnceCell<BTreeMap<ObjectKey, Vec<&'a ObjectKey>>>,
     slices: Slices,
     targets: Targets,
+    class_policies: ClassPolicies,
     foreign: ForeignGuards,
     parsed: Parsed,
     usage: Usage,
@@ -89,6 +94,7 @@ impl<'a> Inputs<'a> {
             listener_sets: OnceCell::new(),
             slices: previous.slices.clone(),
             targets: previous.targets.clone(),
+            class_policies: previous.class_policies.clone(),
             foreign: previous.foreign.clone(),
             parsed: previous.take_parsed(),
             usage: previous.take_usage(),
@@ -195,6 +201,12 @@ impl<'a> Inputs<'a> {
         self.read(Subject::Policies(K::KIND, target));
         let entries = self.targets.of(K::KIND, target).into_iter();
         entries.filter_map(|entry| Some((entry, K::objects(self.objects).get(&entry.policy)?))).collect()
+    }
+
+    /// Returns the policies that a Gateway inherits from its class. The result does not depend on their contents.
+    pub(crate) fn inherited(&self, gateway: &ObjectKey) -> Option<&Inherited> {
+        self.read(Subject::ClassPolicies(gateway));
+        self.class_policies.by_gateway.get(gateway).map(Arc::as_ref)
     }
 
     /// Returns the targets of all policies of a kind, in order.
@@ -355,10 +367,10 @@ impl<'a> Inputs<'a> {
         self.observed.of(gateway)?.workload_name.as_deref()
     }
 
-    /// Returns the listener limits that are recorded on a Gateway's workload.
-    pub(crate) fn listener_limits(&self, gateway: &ObjectKey) -> Option<&'a str> {
-        self.read(Subject::ListenerLimits(gateway));
-        self.observed.of(gateway)?.listener_limits.as_deref()
+    /// Returns what a Gateway's workload records of its last valid class and parameters.
+    pub(crate) fn last_valid(&self, gateway: &ObjectKey) -> Option<Record> {
+        self.read(Subject::Record(gateway));
+        Record::parse(self.observed.of(gateway)?.record.as_deref()?)
     }
 
     fn observes_workload(&self, gateway: &ObjectKey) -> bool {

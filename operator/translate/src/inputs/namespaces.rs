@@ -74,7 +74,7 @@ impl AllowedNamespaces {
 }
 
 /// Returns a namespace's labels with [`NAME_LABEL`], since manifest files may lack that label or the whole Namespace.
-fn with_name<'a>(
+pub(super) fn with_name<'a>(
     labels: Option<&'a BTreeMap<String, String>>,
     namespace: &str,
 ) -> Cow<'a, BTreeMap<String, String>> {

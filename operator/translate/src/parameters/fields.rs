@@ -43,6 +43,7 @@ const FIELDS: &[(&str, &[Trait])] = &[
     ("rollout", &[KeepsPods]),
     ("service", &[KeepsPods]),
     ("telemetry", &[KeepsPods, WithoutCluster]),
+    ("tls", &[KeepsPods, WithoutCluster]),
 ];
 
 impl Trait {

@@ -11,6 +11,7 @@ use crate::inputs::Inputs;
 use crate::inputs::targets::Target;
 use crate::policy::access::{AccessPolicies, closes_layer4};
 use crate::policy::{Attached, AttachedPolicy, Scope, levels, named_guards};
+use crate::refusal::Reason;
 use crate::route::rules::ServedRoute;
 use crate::stage::Context;
 
@@ -77,6 +78,12 @@ impl Planned for AccessPolicy {
             let policy = name.parse().ok().and_then(|key| context.results::<AccessPolicies>().peek(&key));
             plan.config.policies.set(name, policy.map(|policy| policy.settings.clone()));
         }
+    }
+
+    fn without_secrets(settings: &Self::Settings) -> Self::Settings {
+        let refusal =
+            Reason::RefNotPermitted.because("no ReferenceGrant lets this Gateway get the policy's Secrets");
+        settings.with_fault((&refusal).into())
     }
 }
 

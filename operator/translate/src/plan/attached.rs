@@ -55,6 +55,9 @@ pub(crate) trait Planned: Policy + Debug + 'static {
     /// Brings the settings of the `outdated` policies in `plan` up to date. The caller has already removed those that no listener
     /// or route uses any more.
     fn update(plan: &mut PolicyPlan<Self>, context: &Context<'_>, outdated: &BTreeSet<PolicyName>);
+
+    /// Returns the settings of a policy for a class without all that leads to a Secret, for a Gateway that may not get one.
+    fn without_secrets(settings: &Self::Settings) -> Self::Settings;
 }
 
 /// The policies of one kind with their attachments, for each Gateway that has any.
@@ -165,7 +168,10 @@ impl<P: Planned> PolicyPlans<P> {
 impl<P: Planned> PolicyPlan<P> {
     /// Brings the policies of this kind at a Gateway up to date. `base` has its listeners.
     fn refresh(&mut self, context: &Context<'_>, gateway: &ObjectKey, base: &Config, mut outdated: Outdated) {
+        let of_class = context.inputs.inherited(gateway).into_iter().flat_map(|it| &it.policies);
+        let of_class = Vec::from_iter(of_class.filter(|it| it.kind == P::Object::KIND));
         if outdated.listeners {
+            outdated.policies.extend(of_class.iter().map(|it| it.key.to_string()));
             let now = Self::of_listeners(&context.inputs, gateway, base);
             for change in self.config.listeners.clone().changes(&now) {
                 self.count(
@@ -204,6 +210,10 @@ impl<P: Planned> PolicyPlan<P> {
             self.cut.remove(unused);
         }
         P::update(self, context, &outdated.policies);
+        for name in of_class.iter().filter(|it| it.withheld.is_some()).map(|it| it.key.to_string()) {
+            let rest = self.config.policies.get(&name).map(|settings| Arc::new(P::without_secrets(settings)));
+            self.config.policies.set(&name, rest);
+        }
     }
 
     /// Returns what the configuration stores about policies, for each listener in `base` that has any.

@@ -4,11 +4,14 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use postern_api::types::RateLimitPolicy;
-use postern_config::{self as config, AttachedLimits, Limit, ObjectKey, PolicyName, RouteLimits, RouteName};
+use postern_config::{
+    self as config, AttachedLimits, Limit, LimitService, ObjectKey, PolicyName, RouteLimits, RouteName,
+};
 
 use super::attached::{Planned, PolicyPlan, PolicyPlans};
 use crate::inputs::Inputs;
 use crate::inputs::targets::Target;
+use crate::kinds::Kind;
 use crate::policy::rate_limit::RateLimitPolicies;
 use crate::policy::{Attached, AttachedPolicy};
 use crate::route::rules::ServedRoute;
@@ -71,6 +74,11 @@ impl Planned for RateLimitPolicy {
         let namespaces = outdated.iter().filter_map(|name| Some(name.split_once('/')?.0));
         BTreeSet::from_iter(namespaces).into_iter().for_each(|namespace| plan.admit(context, namespace));
     }
+
+    fn without_secrets(settings: &Self::Settings) -> Self::Settings {
+        let service = settings.service.clone().map(|service| LimitService { backend: None, ..service });
+        Self::Settings { service, ..settings.clone() }
+    }
 }
 
 impl LimitPlans {
@@ -122,8 +130,7 @@ impl PolicyPlan<RateLimitPolicy> {
 fn attachment(policy: &AttachedPolicy<'_, RateLimitPolicy>) -> AttachedLimits {
     let Target { kind, key } = policy.target;
     let section = policy.section.map(|name| format!("/{name}")).unwrap_or_default();
-    AttachedLimits {
-        policy: policy.key.to_string(),
-        target: format!("{}/{}{section}", kind.kind(), key.name),
-    }
+    let (kind, name) =
+        policy.class.map_or((kind.kind(), key.name.as_str()), |class| (Kind::GatewayClass, class));
+    AttachedLimits { policy: policy.key.to_string(), target: format!("{kind}/{name}{section}") }
 }

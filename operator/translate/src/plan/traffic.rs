@@ -72,6 +72,10 @@ impl Planned for TrafficPolicy {
             plan.config.policies.set(name, settings(context, name).cloned());
         }
     }
+
+    fn without_secrets(settings: &Self::Settings) -> Self::Settings {
+        Self::Settings { error_responses: None, ..settings.clone() }
+    }
 }
 
 impl PolicyPlan<TrafficPolicy> {

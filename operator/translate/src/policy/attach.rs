@@ -8,7 +8,7 @@ use postern_config::lingering::is_lingering;
 use postern_config::{Guards, ObjectKey};
 
 use super::{Merge, Policy, Scope, target};
-use crate::inputs::targets::{Target, TargetEntry};
+use crate::inputs::targets::{ObjectKind, Target, TargetEntry};
 use crate::inputs::{Input, Inputs, created};
 use crate::refusal::Refusal;
 
@@ -22,14 +22,26 @@ pub(crate) struct AttachedPolicy<'i, P: Policy> {
     pub(crate) target: &'i Target,
     /// The listener, rule or port that the policy covers; `None` is the whole target.
     pub(crate) section: Option<&'i str>,
+    /// The GatewayClass from which the target, a Gateway, inherits the policy.
+    pub(crate) class: Option<&'i str>,
     /// Whether the policy covers the whole target only because the section that it names does not exist.
     is_widened: bool,
 }
 
 impl<'i, P: Policy> AttachedPolicy<'i, P> {
     /// Returns the sort key among the policies of one target. A policy without a creation time counts as the oldest.
-    fn precedence(&self) -> (bool, i64, &'i ObjectKey, Option<&'i str>) {
-        (self.section.is_none(), created(self.object.metadata()), self.key, self.section)
+    fn precedence(&self) -> (bool, bool, i64, &'i ObjectKey, Option<&'i str>) {
+        (
+            self.class.is_some(),
+            self.section.is_none(),
+            created(self.object.metadata()),
+            self.key,
+            self.section,
+        )
+    }
+
+    fn level(&self) -> (&'i Target, Option<&'i str>, Option<&'i str>) {
+        (self.target, self.section, self.class)
     }
 
     fn covers(&self, section: Option<&str>) -> bool {
@@ -70,9 +82,7 @@ pub(crate) fn levels<'i, P: Policy>(
     let mut levels: Vec<Vec<AttachedPolicy<'i, P>>> = Vec::new();
     for policy in effective::<P>(inputs, scope) {
         match levels.last_mut() {
-            Some(level) if (level[0].target, level[0].section) == (policy.target, policy.section) => {
-                level.push(policy)
-            }
+            Some(level) if level[0].level() == policy.level() => level.push(policy),
             _ => levels.push(vec![policy]),
         }
     }
@@ -96,7 +106,8 @@ pub(crate) fn named_guards<P: Policy>(levels: &[Vec<AttachedPolicy<'_, P>>]) -> 
     }
 }
 
-/// The policies of one kind that name one target or a section of it, in order of precedence.
+/// The policies of one kind that name one target or a section of it, in order of precedence. Those of a Gateway include the
+/// policies for its class.
 pub(crate) struct Attached<'i, P: Policy>(Vec<AttachedPolicy<'i, P>>);
 
 impl<'i, P: Policy> Attached<'i, P> {
@@ -107,11 +118,22 @@ impl<'i, P: Policy> Attached<'i, P> {
         let mut attached = Self(Vec::with_capacity(entries.len()));
         for (TargetEntry { policy: key, target, section, .. }, object) in entries {
             let section = section.as_deref().filter(|_| P::HAS_SECTIONS);
-            let policy = |section| AttachedPolicy { key, object, target, section, is_widened: false };
+            let policy =
+                |section| AttachedPolicy { key, object, target, section, class: None, is_widened: false };
             let number = section.filter(|_| P::HAS_PORT_NUMBERS);
             match number.and_then(|it| target::ports_numbered(inputs, target, it)) {
                 Some(names) => attached.0.extend(names.into_iter().map(Some).map(policy)),
                 None => attached.0.push(policy(section)),
+            }
+        }
+        if target.kind == ObjectKind::Gateway
+            && let Some(inherited) = inputs.inherited(&target.key)
+        {
+            let (target, class) = (&inherited.gateway, Some(inherited.class.as_str()));
+            for key in inherited.policies.iter().filter(|it| it.kind == P::Object::KIND).map(|it| &it.key) {
+                let policy =
+                    |object| AttachedPolicy { key, object, target, section: None, class, is_widened: false };
+                attached.0.extend(inputs.object::<P::Object>(key).map(policy));
             }
         }
         attached.sort();

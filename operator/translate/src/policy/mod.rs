@@ -25,12 +25,12 @@ use crate::refusal::{Reason, Refusal};
 
 /// A kind of policy.
 ///
-/// Precedence is the same for all kinds. The more specific target comes first: rule, route, listener, ListenerSet, Gateway; or port,
-/// Service. On the same target and section, the older policy comes first, and then the first by name.
+/// Precedence is the same for all kinds. The more specific target comes first: rule, route, listener, ListenerSet, Gateway,
+/// GatewayClass; or port, Service. On the same target and section, the older policy comes first, and then the first by name.
 pub(crate) trait Policy: Sized {
     /// The Kubernetes type of the policies. Its kind must have the role `Descendant` in the table of kinds of `postern_api`.
     type Object: Input;
-    /// The kinds that the policy can target. A reference to any other kind has no effect.
+    /// The kinds that the policy can target in its namespace. A reference to any other kind has no effect.
     const TARGETS: &[ObjectKind];
     /// Whether the policy's `targetRefs` have a `sectionName`. If not, each is for the whole target.
     const HAS_SECTIONS: bool = true;

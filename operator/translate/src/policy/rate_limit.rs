@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use postern_api::types::{
-    GuardMode, LimitFailureMode, LimitHeaders, LimitServiceSettings, LimitSettings, Part, RateLimitPolicy,
-    RateLimitScope, TrafficPolicy,
+    DescendantSpec, GuardMode, LimitFailureMode, LimitHeaders, LimitServiceSettings, LimitSettings, Part,
+    RateLimitPolicy, RateLimitScope, TrafficPolicy,
 };
 use postern_config::{self as config, KeyPart, Limit, LimitService, ObjectKey, OnFailure, Quota};
 
@@ -101,6 +101,7 @@ fn translate(inputs: &Inputs<'_>, key: &ObjectKey, policy: &RateLimitPolicy) -> 
     let mut settings = config::RateLimitPolicy {
         limits,
         audits,
+        is_of_class: spec.is_for_class(),
         is_per_replica: spec.scope == Some(RateLimitScope::Replica),
         omits_headers: spec.headers == Some(LimitHeaders::None),
         status_code: status_code.filter(|code| *code != 429),

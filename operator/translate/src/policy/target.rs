@@ -1,6 +1,7 @@
 //! Looks up whether the target of a policy exists, and which sections it has.
 
 use postern_api::kinds::RouteObject;
+use postern_api::relations::CLASS_POLICY_KINDS;
 use postern_api::types::{Gateway, Listener, ListenerSet, PolicyTargetReference, TargetSelector, XBackend};
 use postern_config::{Port, RouteName, Transport};
 
@@ -8,7 +9,7 @@ use super::Policy;
 use crate::backend::services::{ServiceView, name_of};
 use crate::inputs::selectors::Selectable;
 use crate::inputs::targets::{ObjectKind, Target};
-use crate::inputs::{Inputs, selectors};
+use crate::inputs::{Input, Inputs, selectors};
 use crate::refusal::{Reason, Refusal, quoted};
 
 /// Returns the names of the sections of a target; `None` if the target does not exist.
@@ -87,6 +88,10 @@ pub(crate) fn unattached<P: Policy>(
     references: &[PolicyTargetReference],
 ) -> Vec<Unattached> {
     let unattached = |reference: &PolicyTargetReference| {
+        // `status::own` has an entry for each class.
+        if reference.is_class() && CLASS_POLICY_KINDS.contains(&P::Object::KIND) {
+            return None;
+        }
         let Some(target) = Target::named(reference, namespace).filter(|it| P::TARGETS.contains(&it.kind))
         else {
             return Some(unsupported(Some(reference.group.as_str()), &reference.kind, P::TARGETS));

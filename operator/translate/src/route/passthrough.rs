@@ -34,15 +34,20 @@ pub(super) fn attach(attachments: &mut Vec<Attachment>, listeners: &[Arc<ParentL
 }
 
 /// Returns the dedicated listener that passes the TLS of one host through; `None` if a more specific listener of the Gateway has
-/// the host. If the Gateway's listener validates clients or has filters or access policies, the new listener closes all
-/// connections, because passthrough would get around those checks.
-pub(crate) fn listener(gateway: &Config, name: &ListenerName) -> Option<Arc<Listener>> {
+/// the host. If the Gateway's listener validates clients or has filters, access policies or a guard of its class, the new
+/// listener closes all connections, because passthrough would get around those checks.
+pub(crate) fn listener(
+    gateway: &Config,
+    name: &ListenerName,
+    has_class_guard: bool,
+) -> Option<Arc<Listener>> {
     let parts = ListenerParts::of(name);
     let (origin, hostname) = (parts.origin, parts.hostname());
     let found = gateway.listeners.get(origin)?;
     let (_, validation) = found.protocol.termination()?;
     Listeners::new(gateway).taker(found.port, hostname.as_ref()).filter(|taker| *taker == origin)?;
-    let has_checks = validation.is_some() || !found.filters.is_empty() || !found.guards.is_empty();
+    let has_checks =
+        has_class_guard || validation.is_some() || !found.filters.is_empty() || !found.guards.is_empty();
     let protocol = if has_checks { Protocol::Reserved } else { Protocol::TlsPassthrough };
     Some(Arc::new(Listener::new(found.port, protocol, hostname)))
 }
@@ -52,7 +57,7 @@ pub(crate) fn refusal(config: &Config, route: &RouteName) -> Option<Refusal> {
     let attachments = config.layer4_routes.get(route).into_iter().flat_map(|route| &route.attachments);
     let mut listeners = attachments.filter_map(|attachment| config.listeners.get(&attachment.listener));
     let message = "`ssl-passthrough` is not served: it needs an exact host that no HTTPS listener names, on a listener without client \
-                   validation, filters and AccessPolicies. Otherwise, add a listener with `protocol: TLS` for the host to the Gateway";
+                   validation, filters, AccessPolicies and limits of the GatewayClass. Otherwise, add a listener with `protocol: TLS` for the host to the Gateway";
     (!listeners.any(|listener| listener.protocol.is_layer4()))
         .then(|| Reason::NotAllowedByListeners.because(message))
 }

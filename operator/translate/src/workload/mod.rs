@@ -5,7 +5,6 @@ pub(crate) mod addresses;
 pub(crate) mod client_addresses;
 mod daemon_set;
 pub mod existing;
-pub mod listener_limits;
 mod network_policy;
 pub mod orphans;
 pub(crate) mod patches;
@@ -159,7 +158,7 @@ pub(crate) fn of(
     annotations.insert(REVISION_ANNOTATION.into(), revision(infrastructure, class));
     let mut workload = Workload {
         service_account: ServiceAccount {
-            metadata: listener_limits::record(parameters, own("identity")),
+            metadata: own("identity"),
             automount_service_account_token: Some(false),
             ..ServiceAccount::default()
         },

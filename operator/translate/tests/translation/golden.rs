@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 
 use postern_translate::snapshot::{Observed, ObservedGateway};
 use postern_translate::translate;
-use postern_translate::workload::listener_limits;
 use postern_translate_support::{given, pairs, render};
 
 #[test]
@@ -54,8 +53,8 @@ fn http3_stays_on_while_parameters_are_invalid() {
     let key = postern_config::ObjectKey::new("edge", "web");
     let before = translate(&given::snapshot(&text)).plans;
     let workload = before.get(&key).and_then(|plan| plan.workload.as_ref()).expect("it runs");
-    let listener_limits = listener_limits::recorded(&workload.service_account.metadata);
-    let running = ObservedGateway { has_workload: true, listener_limits, ..ObservedGateway::default() };
+    let record = postern_translate::recorded(&workload.service_account.metadata);
+    let running = ObservedGateway { has_workload: true, record, ..ObservedGateway::default() };
     let mut snapshot = given::snapshot(&text.replace("{http3: {}}", "{http3: {}, maxHeadBytes: 1}"));
     snapshot.observed = Observed::Known([(key.clone(), running)].into_iter().collect());
     let after = translate(&snapshot).plans;

@@ -105,6 +105,15 @@ impl<'c> Unmet<'c> {
 }
 
 impl Config {
+    /// Returns whether an enforced AccessPolicy or RateLimitPolicy of the GatewayClass covers a listener.
+    pub fn has_class_guard(&self, listener: &str) -> bool {
+        let highest = self.listeners.get(listener).and_then(|it| it.guards.levels.first());
+        let mut access = highest.into_iter().flatten().filter_map(|name| self.access_policies.get(name));
+        let attached = self.listener_limits.get(listener).into_iter().flat_map(|all| all.iter());
+        let mut limits = attached.filter_map(|it| self.rate_limit_policies.get(&it.policy));
+        access.any(|it| it.is_of_class && !it.audits) || limits.any(|it| it.is_of_class && !it.audits)
+    }
+
     /// Returns the policies that cover the requests of a rule on a listener, each once, in the order in which they are checked.
     ///
     /// `rule` is empty for a request that matches no rule. A policy at several levels is replaced only if it is replaced at the

@@ -35,6 +35,9 @@ pub struct AccessPolicy {
     /// Whether requests that fail a check are only counted and logged.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub audits: bool,
+    /// Whether it targets a GatewayClass, so that the owner of the Gateway must not get around it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_of_class: bool,
     /// Whether an enforced policy at a lower level takes its place.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_replaceable: bool,
@@ -123,6 +126,7 @@ impl AccessPolicy {
         let Self {
             fault: _,
             audits: _,
+            is_of_class: _,
             is_replaceable: _,
             exempt: _,
             exempts_solvers: _,

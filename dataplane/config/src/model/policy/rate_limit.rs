@@ -20,6 +20,9 @@ pub struct RateLimitPolicy {
     /// Whether requests over a limit are only counted and logged.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub audits: bool,
+    /// Whether it targets a GatewayClass, so that the owner of the Gateway must not get around it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_of_class: bool,
     /// Whether each replica has the whole limit, instead of all replicas together.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_per_replica: bool,

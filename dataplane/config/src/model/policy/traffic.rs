@@ -22,6 +22,9 @@ pub struct TrafficPolicy {
     /// The settings that policies at lower levels cannot change.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub enforce: Vec<TrafficField>,
+    /// Whether it targets a GatewayClass. Headers that it enforces then come after the filters of rules.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_of_class: bool,
     /// The timeouts of rules that set none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub timeouts: Option<DefaultTimeouts>,

@@ -13,7 +13,7 @@ use super::{
 use crate::kind::Kind;
 use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference};
 
-/// Checks that a request has to pass. Policies add up: every policy from the Gateway down to the rule must admit the request.
+/// Checks that a request has to pass. Policies add up: every policy from the GatewayClass down to the rule must admit the request.
 #[derive(Clone, CustomResource, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[kube(
     group = "postern.dev",
@@ -31,12 +31,16 @@ use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference};
     printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name")
 )]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::ONLY_ADDRESSES, rules::TRUST_SKIPS_A_CHECK]))]
+#[schemars(extend("x-kubernetes-validations" = [
+    rules::HAS_TARGET, rules::ONLY_ADDRESSES, rules::TRUST_SKIPS_A_CHECK, rules::ONLY_CLASSES, rules::CHECK_OF_CLASS,
+    rules::CLASS_IS_FINAL, rules::SESSIONS_OF_CLASS, rules::ISSUER_OF_CLASS, rules::ALLOWED_OF_CLASS, rules::DENIED_OF_CLASS,
+    rules::TRUSTED_OF_CLASS,
+]))]
 pub struct AccessPolicySpec {
-    /// The Gateways, ListenerSets and routes that the policy protects. `sectionName` names a listener or a rule. If the target has
-    /// no section of that name, the policy covers the whole target. Default: none.
+    /// The GatewayClasses, Gateways, ListenerSets and routes that the policy protects. `sectionName` names a listener or a rule. If
+    /// the target has no section of that name, the policy covers the whole target. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(schema_with = "values::target_refs", extend("x-kubernetes-validations" = [rules::ACCESS_TARGETS]))]
+    #[schemars(schema_with = "values::target_refs_with_classes", extend("x-kubernetes-validations" = [rules::ACCESS_TARGET_REFS]))]
     pub target_refs: Vec<PolicyTargetReference>,
     /// Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects
     /// of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none.
@@ -92,14 +96,27 @@ impl AccessPolicySpec {
         self.authorization.iter().flat_map(|rules| rules.allow.iter().flatten().chain(&rules.deny))
     }
 
+    /// Returns the names of the policy's checks that need HTTP requests.
+    pub fn http_checks(&self) -> impl Iterator<Item = &'static str> {
+        let checks = [
+            ("csrf", self.csrf.is_some()),
+            ("authentication", self.authentication.is_some()),
+            ("authorization", self.authorization.is_some()),
+            ("external", self.external.is_some()),
+        ];
+        checks.into_iter().filter_map(|(name, is_set)| is_set.then_some(name))
+    }
+
+    /// Returns whether the policy compares the client's address with any network.
+    pub fn reads_addresses(&self) -> bool {
+        self.addresses.is_some()
+            || !self.trusted_addresses.is_empty()
+            || self.rules().any(|rule| !rule.addresses.is_empty())
+    }
+
     /// Returns whether the policy can refuse a request. The placeholder for a policy that cannot be read refuses all requests.
     pub fn has_check(&self) -> bool {
-        self.addresses.is_some()
-            || self.csrf.is_some()
-            || self.authentication.is_some()
-            || self.authorization.is_some()
-            || self.external.is_some()
-            || self.unreadable.is_some()
+        self.addresses.is_some() || self.http_checks().next().is_some() || self.unreadable.is_some()
     }
 }
 
@@ -223,7 +240,7 @@ pub struct HeaderSettings {
 }
 
 impl AccessPolicySpec {
-    /// The kinds that an AccessPolicy can target, all in the group of the Gateway API.
+    /// The kinds that an AccessPolicy can target in its namespace, all in the group of the Gateway API.
     pub(crate) const TARGET_KINDS: [Kind; 7] = [
         Kind::Gateway,
         Kind::ListenerSet,

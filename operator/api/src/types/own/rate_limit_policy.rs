@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::{GuardMode, Part, RequestMatch, ServiceReference, TargetSelector, rules, values};
 use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference, UnknownFields};
 
-/// Limits on requests. Policies add up: every limit from the Gateway down to the rule must admit a request.
+/// Limits on requests. Policies add up: every limit from the GatewayClass down to the rule must admit a request.
 #[derive(Clone, CustomResource, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[kube(
     group = "postern.dev",
@@ -27,13 +27,13 @@ use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference, UnknownF
     printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name")
 )]
 #[serde(rename_all = "camelCase")]
-#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET]))]
+#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::ONLY_CLASSES]))]
 pub struct RateLimitPolicySpec {
-    /// The Gateways, ListenerSets and routes that the policy limits. Each target has its own counters, which all of its rules share.
-    /// `sectionName` names a listener or a rule. If the target has no section of that name, the policy covers the whole target.
-    /// Default: none.
+    /// The GatewayClasses, Gateways, ListenerSets and routes that the policy limits. Each target has its own counters at each
+    /// Gateway, which all of its rules share. `sectionName` names a listener or a rule. If the target has no section of that name,
+    /// the policy covers the whole target. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(schema_with = "values::target_refs", extend("x-kubernetes-validations" = [rules::TRAFFIC_TARGETS]))]
+    #[schemars(schema_with = "values::target_refs_with_classes", extend("x-kubernetes-validations" = [rules::TRAFFIC_TARGET_REFS]))]
     pub target_refs: Vec<PolicyTargetReference>,
     /// Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects
     /// of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none.

@@ -13,8 +13,29 @@ pub(crate) struct CelRule {
 }
 
 macro_rules! rules {
-    ($($(#[$doc:meta])* $name:ident = $rule:literal, $message:literal;)+) => {
+    ($($(#[$doc:meta])* $name:ident = $rule:expr, $message:literal;)+) => {
         $($(#[$doc])* pub(crate) const $name: CelRule = CelRule { rule: $rule, message: $message };)+
+    };
+}
+
+/// Makes a rule on the spec of a policy that holds by itself unless the policy targets a GatewayClass.
+macro_rules! of_class {
+    ($($rule:literal),+) => {
+        concat!("!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || ", $($rule),+)
+    };
+}
+
+/// Makes a rule that a list has no mistyped IPv4 network. The API server's limits on cost leave no room for IPv6 or long lists.
+macro_rules! networks_of_class {
+    ($is_absent:literal, $list:literal) => {
+        of_class!(
+            $is_absent,
+            " || size(",
+            $list,
+            ") > 5000 || ",
+            $list,
+            ".all(n, n.matches(':|^((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.]|$|/([12]?[0-9]|3[0-2])$)){4}$'))"
+        )
     };
 }
 
@@ -24,6 +45,14 @@ rules! {
     TRAFFIC_TARGETS = "self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute'] && \
         (!has(t.group) || t.group == 'gateway.networking.k8s.io'))",
         "a target must be a Gateway, ListenerSet, HTTPRoute or GRPCRoute of the group gateway.networking.k8s.io";
+    TRAFFIC_TARGET_REFS = "self.all(t, t.kind in ['GatewayClass', 'Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute'] && \
+        t.group == 'gateway.networking.k8s.io')",
+        "a target must be a GatewayClass, Gateway, ListenerSet, HTTPRoute or GRPCRoute of the group gateway.networking.k8s.io";
+    ONLY_CLASSES = of_class!("(size(self.targetRefs) <= 16 && (!has(self.targetSelectors) || size(self.targetSelectors) == 0) && \
+        self.targetRefs.all(t, t.kind == 'GatewayClass' && !has(t.sectionName)))"),
+        "a policy for a GatewayClass can target only GatewayClasses, at most 16, and without sectionName";
+    EXEMPTION_OF_CLASS = "!has(self.exemptNamespaces) || (self.kind == 'GatewayClass' && size(self.exemptNamespaces.matchLabels) > 0)",
+        "exemptNamespaces needs the kind GatewayClass and at least one label";
     BACKEND_TARGETS = "self.all(t, (t.kind == 'Service' && (!has(t.group) || t.group == '')) || \
         (t.kind == 'ServiceImport' && (!has(t.group) || t.group == 'multicluster.x-k8s.io')) || \
         (t.kind == 'XBackend' && (!has(t.group) || t.group == 'gateway.networking.x-k8s.io')))",
@@ -48,6 +77,28 @@ rules! {
         (!has(t.group) || t.group == 'gateway.networking.k8s.io'))",
         "a target must be a Gateway, ListenerSet, HTTPRoute, GRPCRoute, TCPRoute, TLSRoute or UDPRoute of the group \
          gateway.networking.k8s.io";
+    ACCESS_TARGET_REFS = "self.all(t, t.kind in ['GatewayClass', 'Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'TCPRoute', \
+        'TLSRoute', 'UDPRoute'] && t.group == 'gateway.networking.k8s.io')",
+        "a target must be a GatewayClass, Gateway, ListenerSet, HTTPRoute, GRPCRoute, TCPRoute, TLSRoute or UDPRoute of the group \
+         gateway.networking.k8s.io";
+    CHECK_OF_CLASS = of_class!("has(self.addresses) || has(self.csrf) || has(self.authentication) || has(self.authorization) || \
+        has(self.external)"),
+        "a policy for a GatewayClass must have addresses, csrf, authentication, authorization or external";
+    CLASS_IS_FINAL = of_class!("!has(self.replaceable) || !self.replaceable"),
+        "a policy for a GatewayClass cannot be replaceable: use exemptNamespaces";
+    SESSIONS_OF_CLASS = of_class!("!has(self.authentication) || self.authentication.anyOf.all(m, !has(m.oidc) || \
+        !has(m.oidc.session) || !(has(m.oidc.session.cookieDomain) || has(m.oidc.session.secretRef)))"),
+        "a login for a GatewayClass cannot have session.cookieDomain or session.secretRef, with which one team could use the \
+         sessions of another";
+    ISSUER_OF_CLASS = of_class!("!has(self.authentication) || self.authentication.anyOf.all(m, !has(m.clientCertificate) || \
+        has(m.clientCertificate.secretRef))"),
+        "clientCertificate needs secretRef in a policy for a GatewayClass, or each team could choose the CA";
+    ALLOWED_OF_CLASS = networks_of_class!("!has(self.addresses) || !has(self.addresses.allow)", "self.addresses.allow"),
+        "addresses.allow must have networks such as 10.0.0.0/8, or single addresses";
+    DENIED_OF_CLASS = networks_of_class!("!has(self.addresses) || !has(self.addresses.deny)", "self.addresses.deny"),
+        "addresses.deny must have networks such as 10.0.0.0/8, or single addresses";
+    TRUSTED_OF_CLASS = networks_of_class!("!has(self.trustedAddresses)", "self.trustedAddresses"),
+        "trustedAddresses must have networks such as 10.0.0.0/8, or single addresses";
     ONLY_ADDRESSES = "!(has(self.csrf) || has(self.authentication) || has(self.authorization) || has(self.external)) || \
         !((has(self.targetRefs) && self.targetRefs.exists(t, t.kind in ['TCPRoute', 'TLSRoute', 'UDPRoute'])) || \
         (has(self.targetSelectors) && self.targetSelectors.exists(t, t.kind in ['TCPRoute', 'TLSRoute', 'UDPRoute'])))",

@@ -30,12 +30,12 @@ use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference, Quantity
     printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name")
 )]
 #[serde(rename_all = "camelCase")]
-#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::TRAFFIC_ENFORCE]))]
+#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::ONLY_CLASSES, rules::TRAFFIC_ENFORCE]))]
 pub struct TrafficPolicySpec {
-    /// The Gateways, ListenerSets, HTTPRoutes and GRPCRoutes that the policy applies to. `sectionName` names a listener or a
-    /// rule. Default: none.
+    /// The GatewayClasses, Gateways, ListenerSets, HTTPRoutes and GRPCRoutes that the policy applies to. `sectionName` names a
+    /// listener or a rule. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(schema_with = "values::target_refs", extend("x-kubernetes-validations" = [rules::TRAFFIC_TARGETS]))]
+    #[schemars(schema_with = "values::target_refs_with_classes", extend("x-kubernetes-validations" = [rules::TRAFFIC_TARGET_REFS]))]
     pub target_refs: Vec<PolicyTargetReference>,
     /// Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects
     /// of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none.

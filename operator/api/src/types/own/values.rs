@@ -55,8 +55,32 @@ schemas! {
 
 /// Returns the schema of `targetRefs`, whose items are as in the policies of the Gateway API.
 pub(super) fn target_refs(generator: &mut SchemaGenerator) -> Schema {
+    list(target(generator), 64)
+}
+
+/// Returns the schema of `targetRefs` for the kinds that can also target a GatewayClass.
+pub(super) fn target_refs_with_classes(generator: &mut SchemaGenerator) -> Schema {
+    let mut target =
+        with("x-kubernetes-validations", [rules::EXEMPTION_OF_CLASS], target(generator)).to_value();
+    target["properties"]["name"]["description"] =
+        "The name of the target: a GatewayClass, or an object in the policy's own namespace.".into();
+    target["properties"]["exemptNamespaces"] = json!({
+        "description": "The namespaces whose Gateways a policy for a GatewayClass does not cover. Default: none.",
+        "type": "object",
+        "properties": { "matchLabels": {
+            "description": "The labels, all of which a namespace must have.",
+            "type": "object",
+            "maxProperties": 16,
+            "additionalProperties": text(&pattern::LABEL_VALUE, 63),
+        } },
+        "required": ["matchLabels"],
+    });
+    list(target, 64)
+}
+
+fn target(generator: &mut SchemaGenerator) -> Schema {
     let described = |description: &str, schema| with("description", description, schema);
-    let target = json_schema!({
+    json_schema!({
         "type": "object",
         "properties": {
             "group": described("The API group of the target. It is empty for a Service.", group(generator)),
@@ -68,15 +92,14 @@ pub(super) fn target_refs(generator: &mut SchemaGenerator) -> Schema {
             ),
         },
         "required": ["group", "kind", "name"],
-    });
-    list(target, 64)
+    })
 }
 
 fn text(pattern: &Pattern, max: usize) -> Schema {
     json_schema!({ "type": "string", "maxLength": max, "pattern": pattern.text })
 }
 
-fn list(items: Schema, max: usize) -> Schema {
+fn list(items: impl serde::Serialize, max: usize) -> Schema {
     with("items", items, json_schema!({ "type": "array", "maxItems": max }))
 }
 

@@ -17,6 +17,7 @@ mod scaling;
 pub(super) mod schema;
 mod service;
 mod telemetry;
+mod tls;
 mod workload;
 
 use std::collections::BTreeMap;
@@ -38,6 +39,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 pub use service::*;
 pub use telemetry::*;
+pub use tls::*;
 pub use workload::*;
 
 use crate::pattern;
@@ -64,8 +66,8 @@ impl Parameters {
 
 /// Settings for the data planes of Gateways. Every field is optional. A field that is not set takes its value from the parameters
 /// of the GatewayClass, or else has its default. Lists, `backendRef`, `samplingRate` and `clientAddress` are replaced as a whole.
-/// Everything else is merged field by field. `postern serve` applies only `dataPlane`, `backends`, `telemetry`, `listenerSets`
-/// and `locked`, because it runs no pods and no Service.
+/// Everything else is merged field by field. `postern serve` applies only `dataPlane`, `backends`, `telemetry`, `listenerSets`,
+/// `tls` and `locked`, because it runs no pods and no Service.
 #[derive(Clone, CustomResource, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[kube(
     group = "postern.dev",
@@ -132,6 +134,9 @@ pub struct PosternParametersSpec {
     /// Gateway's own listeners are not limited. A change restarts no pod. Only the parameters of a GatewayClass may set it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub listener_sets: Option<ListenerSetParameters>,
+    /// Requirements for all listeners that terminate TLS, including those of ListenerSets. A change restarts no pod.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls: Option<ListenerTlsParameters>,
     /// Settings of the proxy that runs in the pods. A change replaces the pods in a rollout, except for `logLevel` and, in a
     /// Deployment, `http3`. `postern serve` ignores `adminPort`, `metricsPort`, `logLevel` and `shutdownDelaySeconds`. It needs
     /// `--production` or `--all-parameters` for `workers`, `accessLog`, `drainSeconds`, `connections`, `connectionsPerClient`,

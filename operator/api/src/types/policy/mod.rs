@@ -4,12 +4,14 @@ pub(super) mod backend_tls;
 pub(super) mod backend_traffic;
 pub(super) mod telemetry;
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use super::{Condition, ParentReference, SectionName, UnknownFields};
 use crate::kind::Kind;
 
-/// The target of a policy, which is in the policy's own namespace.
+/// The target of a policy: an object in the policy's own namespace, or a GatewayClass.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PolicyTargetReference {
@@ -22,12 +24,29 @@ pub struct PolicyTargetReference {
     /// A listener, rule or port of the target; all of it by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub section_name: Option<SectionName>,
+    /// The namespaces whose Gateways a policy for a GatewayClass does not cover.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exempt_namespaces: Option<ExemptNamespaces>,
     /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
 
+/// Selects namespaces by the labels that they have. There is no way to select by a missing label, since a namespace whose labels are
+/// not known yet must not be exempt.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ExemptNamespaces {
+    /// The labels, all of which a namespace must have. No namespace is selected if there are none.
+    pub match_labels: BTreeMap<String, String>,
+}
+
 impl PolicyTargetReference {
+    /// Returns whether the target is a GatewayClass.
+    pub fn is_class(&self) -> bool {
+        Kind::GatewayClass.is_named(&self.group, &self.kind)
+    }
+
     /// Returns whether the target is clearly meant to be a Service, but is misspelled, as in `group: core` or `kind: service`.
     pub fn is_misspelled_service(&self) -> bool {
         self.service().is_none()

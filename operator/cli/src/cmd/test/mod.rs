@@ -55,7 +55,7 @@ notReached, or null for a policy that does not cover the request.
 An entry with `every` states something about all requests that are served. It is proven, or fails with a request that shows the \
 opposite. It also fails if it selects nothing, or cannot be decided:
 
-  - every: {backend: cafe/orders}            # and/or gateway, port, host, method, path, pathPrefix
+  - every: {backend: cafe/orders}            # and/or class, gateway, port, host, method, path, pathPrefix
     except: [{path: /healthz}]               # optional, with the same fields
     exceptClients: [10.0.0.0/8]              # optional
     expect:

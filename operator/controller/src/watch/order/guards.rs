@@ -31,6 +31,7 @@ impl Target {
             kind: (*kind).into(),
             name: key.name.clone(),
             section_name: None,
+            exempt_namespaces: None,
             unknown: Default::default(),
         })
     }

@@ -44,7 +44,8 @@ const TUNING_FIELDS: [&str; 8] = [
 /// Returns the collections (kind and namespace) of the policies that can protect the requests of a collection's objects.
 pub fn guards(collection: &Collection) -> impl Iterator<Item = Collection> {
     let kinds = match collection.kind {
-        Kind::Gateway | Kind::ListenerSet => &GUARD_KINDS[..3],
+        // The policies for a GatewayClass are in the namespace of its parameters.
+        Kind::Gateway | Kind::ListenerSet | Kind::Parameters => &GUARD_KINDS[..3],
         Kind::Service | Kind::ServiceImport | Kind::XBackend => &GUARD_KINDS[3..],
         kind if kind.is_route() => &GUARD_KINDS,
         _ => &[],
@@ -127,7 +128,9 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
     all.extend(
         subjects.iter().filter(|_| old.is_some()).flat_map(|it| view.latest_index.referrers(it)).cloned(),
     );
-    if all.is_empty() && !is_policy && !kind.is_route() && !PARENT_KINDS.contains(kind) {
+    // A Gateway whose class arrives after it waits only for that class, so even an unused class has to wait for its policies.
+    let is_class = *kind == Kind::GatewayClass && !references(next, name).is_empty();
+    if all.is_empty() && !is_policy && !is_class && !kind.is_route() && !PARENT_KINDS.contains(kind) {
         return BTreeMap::new();
     }
     // Classes and ListenerSets only pass a reference on, so add the objects that refer to them as well.
@@ -179,7 +182,11 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
         view.index.targets(from).filter(is_followed).chain(siblings).cloned().collect()
     });
     let aliased = resolved.iter().flat_map(|it| view.index.targets(it));
-    let of_all = all.iter().chain(&resolved).chain(aliased).chain([&own]).flat_map(guards);
+    let classes = Collection::of_cluster(Kind::GatewayClass);
+    let has_gateway = all.iter().chain([&own]).any(|it| it.kind == Kind::Gateway);
+    let of_classes =
+        view.latest_index.targets(&classes).filter(|it| has_gateway && it.kind == Kind::Parameters);
+    let of_all = all.iter().chain(&resolved).chain(aliased).chain(of_classes).chain([&own]).flat_map(guards);
     all.extend(Vec::from_iter(of_all.filter(|guard| if is_policy { guard.kind == *kind } else { !is_data })));
     // A ReferenceGrant exposes the backends of its namespace, so the policies for those backends have to be current.
     all.extend(guards(&own.with(Kind::Service)).filter(|_| *kind == Kind::ReferenceGrant && new.is_some()));

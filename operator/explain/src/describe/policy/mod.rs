@@ -47,10 +47,12 @@ pub struct Setting {
     pub overrides: BTreeSet<PolicyName>,
 }
 
-/// What a policy is attached to. TrafficPolicies have the first five levels, and BackendPolicies the last two.
+/// What a policy is attached to. TrafficPolicies have the first six levels, and BackendPolicies the last two.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Level {
+    /// All Gateways of a class.
+    GatewayClass,
     /// A whole Gateway.
     Gateway,
     /// A whole ListenerSet.
@@ -82,6 +84,7 @@ impl Setting {
     pub fn origin(&self) -> String {
         let Some(policy) = &self.policy else { return "the rule's own field".into() };
         let level = match self.level {
+            Level::GatewayClass => "GatewayClass",
             Level::Gateway => "Gateway",
             Level::ListenerSet => "ListenerSet",
             Level::Listener => "listener",

@@ -33,6 +33,12 @@ impl Policies<'_> {
         possible.extend(set.iter().map(|set| (Level::ListenerSet, (Kind::ListenerSet, set, None))));
         let mut possible = possible.into_iter();
         let level = |names: &PolicyLevel| {
+            if names
+                .iter()
+                .any(|name| self.config.traffic_policies.get(name).is_some_and(|it| it.is_of_class))
+            {
+                return Level::GatewayClass;
+            }
             let is_targeted = |target| {
                 let mut keys = names.iter().filter_map(|name| name.parse().ok());
                 keys.all(|key| self.targets(Kind::TrafficPolicy, &key, target))

@@ -69,4 +69,8 @@ fn selects_namespaces(objects: &ObjectSet) -> bool {
     let gateways = objects.gateways.keys().map(|key| (Kind::Gateway, key));
     let mut parents = gateways.chain(objects.listener_sets.keys().map(|key| (Kind::ListenerSet, key)));
     parents.any(|(kind, key)| !objects.relations(kind, key).labels.is_empty())
+        || objects
+            .descendants()
+            .flat_map(|it| it.target_refs)
+            .any(|target| target.exempt_namespaces.is_some())
 }

@@ -1,5 +1,6 @@
 //! Finds the parts of the files or the cluster that were not read ("gaps"), and decides which results they leave undecided.
 
+pub mod classes;
 mod edits;
 pub mod parents;
 pub mod words;

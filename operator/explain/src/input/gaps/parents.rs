@@ -15,7 +15,7 @@ use crate::input::Input;
 pub fn of_files(objects: &ObjectSet) -> Vec<Gap> {
     let mut gaps =
         find(objects, "is not in the input", "add its manifest to the files, or add --assume-gateways");
-    gaps.extend(classes(objects));
+    gaps.extend(classes(objects).chain(super::classes::of_files(objects)));
     gaps
 }
 

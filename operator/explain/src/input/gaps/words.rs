@@ -64,4 +64,5 @@ pub fn is_wide(kind: Kind, relations: &Relations) -> bool {
     [Kind::GatewayClass, Kind::IngressClass, Kind::Namespace, Kind::Parameters, Kind::ReferenceGrant]
         .contains(&kind)
         || !relations.selected_kinds.is_empty()
+        || relations.targets.iter().any(|target| target.kind == Kind::GatewayClass)
 }

@@ -19,7 +19,7 @@ mod secrets;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use postern_api::types::{AccessPolicy, AccessPolicySpec, ExternalFailure, GuardMode};
+use postern_api::types::{AccessPolicy, AccessPolicySpec, DescendantSpec, ExternalFailure, GuardMode};
 use postern_config::access::header_list;
 use postern_config::{self as config, ObjectKey, RouteKind};
 
@@ -164,7 +164,8 @@ fn translate(inputs: &Inputs<'_>, key: &ObjectKey, spec: &AccessPolicySpec) -> T
     let mut settings = config::AccessPolicy {
         has_header_patterns,
         audits: spec.mode == Some(GuardMode::Audit),
-        is_replaceable: spec.replaceable == Some(true),
+        is_of_class: spec.is_for_class(),
+        is_replaceable: spec.replaceable == Some(true) && !spec.is_for_class(),
         exempt,
         exempts_solvers: spec.exempt_acme_solvers == Some(true),
         // `inherits_identity` is set even for an invalid policy. Without the flag, a policy with rules on claims would replace
@@ -190,20 +191,9 @@ fn translate(inputs: &Inputs<'_>, key: &ObjectKey, spec: &AccessPolicySpec) -> T
     }
 }
 
-/// Returns the checks of a policy that need HTTP requests.
-pub(crate) fn http_checks(spec: &AccessPolicySpec) -> impl Iterator<Item = &'static str> {
-    let checks = [
-        ("csrf", spec.csrf.is_some()),
-        ("authentication", spec.authentication.is_some()),
-        ("authorization", spec.authorization.is_some()),
-        ("external", spec.external.is_some()),
-    ];
-    checks.into_iter().filter_map(|(name, is_set)| is_set.then_some(name))
-}
-
 /// Returns whether a policy makes a TCP, TLS or UDP listener that it names refuse all traffic, because its checks need HTTP.
 pub(crate) fn closes_layer4(spec: &AccessPolicySpec) -> bool {
-    spec.mode != Some(GuardMode::Audit) && http_checks(spec).next().is_some()
+    spec.mode != Some(GuardMode::Audit) && spec.http_checks().next().is_some()
 }
 
 /// Refuses unknown fields in `targetRefs`, and checks that need HTTP on a TCPRoute, TLSRoute or UDPRoute.
@@ -213,7 +203,7 @@ fn check_targets(draft: &mut Draft<'_, '_>, spec: &AccessPolicySpec) {
     }
     let named = spec.target_refs.iter().map(|it| it.kind.as_str());
     let mut kinds = named.chain(spec.target_selectors.iter().map(|it| it.kind.as_str()));
-    if let Some(check) = http_checks(spec).next()
+    if let Some(check) = spec.http_checks().next()
         && let Some(kind) = kinds
             .find(|kind| matches!(Kind::find(kind), Some(Kind::TcpRoute | Kind::TlsRoute | Kind::UdpRoute)))
     {

@@ -5,7 +5,7 @@ mod settings;
 
 use std::sync::Arc;
 
-use postern_api::types::{TrafficPolicy, TrafficPolicySpec, TrafficSetting};
+use postern_api::types::{DescendantSpec, TrafficPolicy, TrafficPolicySpec, TrafficSetting};
 use postern_api::unread::{self, SMALLEST_BODY_LIMIT};
 use postern_config::access::header_list;
 use postern_config::{self as config, ObjectKey, RouteKind, TrafficField};
@@ -38,8 +38,9 @@ impl OfObject for TranslatedPolicy {
 
     fn translate(Context { inputs, .. }: &Context<'_>, key: &ObjectKey, policy: &Arc<TrafficPolicy>) -> Self {
         let make = || translate(inputs, &key.namespace, &policy.spec);
-        // Only `errorResponses` refers to other objects. Without it, policies with equal settings can share one result.
-        if policy.spec.error_responses.is_some() {
+        // Only `errorResponses` refers to other objects, and only a class among the targets changes the result. Otherwise,
+        // policies with equal settings can share one result.
+        if policy.spec.error_responses.is_some() || policy.spec.is_for_class() {
             return inputs.on_behalf_of(key, make);
         }
         inputs.once(&TrafficPolicySpec { target_refs: Vec::new(), ..policy.spec.clone() }, make)
@@ -63,6 +64,7 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> 
     let (mut computed, mut has_header_patterns) = (Vec::new(), false);
     let mut settings = config::TrafficPolicy {
         enforce: Vec::new(),
+        is_of_class: spec.is_for_class(),
         balancing: invalid.check(TrafficField::Balancing, &spec.balancing, settings::balancing),
         timeouts: invalid.check(TrafficField::Timeouts, &spec.timeouts, settings::timeouts),
         retry: invalid.check(TrafficField::Retry, &spec.retry, settings::retry),

@@ -1,7 +1,7 @@
 //! The stage that marks the direct targets of policies with a condition such as `postern.dev/TrafficPolicyAffected` (GEP-713).
 //!
-//! An object that only inherits a policy is not marked: one edit of a Gateway's policy would write the statuses of all of its
-//! routes.
+//! The Gateways of a class count as targets of its policies. Other objects that only inherit a policy are not marked: one edit of
+//! a Gateway's policy would write the statuses of all of its routes.
 
 use std::collections::BTreeSet;
 use std::marker::PhantomData;
@@ -108,9 +108,12 @@ fn mark_parent<P: Marking>(
     conditions: &mut Vec<Condition>,
     listeners: &mut [ListenerStatus],
 ) {
-    let naming = |wanted: Option<&str>| -> BTreeSet<&ObjectKey> {
-        let naming = findings.affecting.iter().filter(|(_, section, _)| section.as_deref() == wanted);
-        naming.map(|(.., policy)| policy).collect()
+    let naming = |wanted: Option<&str>| {
+        let mut naming =
+            Vec::from_iter(findings.affecting.iter().filter(|(_, section, _)| section.as_deref() == wanted));
+        // The policies for the class come first, since only this condition tells the Gateway's owner of them.
+        naming.sort_by_key(|(gateway, _, policy)| gateway.namespace == policy.namespace);
+        Vec::from_iter(naming.into_iter().map(|(.., policy)| policy))
     };
     mark::<P>(conditions, &naming(None));
     for listener in listeners {
@@ -127,13 +130,16 @@ fn marked_route<P: Marking>(
     for parent in status.parents.iter_mut().filter(|parent| is_accepted(&parent.conditions)) {
         let gateway = gateway_of(inputs, name, parent);
         let there = findings.affecting.iter().filter(|(other, ..)| Some(other) == gateway);
-        mark::<P>(&mut parent.conditions, &there.map(|(.., policy)| policy).collect());
+        mark::<P>(
+            &mut parent.conditions,
+            &Vec::from_iter(BTreeSet::from_iter(there.map(|(.., policy)| policy))),
+        );
     }
     status
 }
 
 /// Adds the condition that says which policies of kind `P` affect an object, if there are any.
-fn mark<P: Marking>(conditions: &mut Vec<Condition>, policies: &BTreeSet<&ObjectKey>) {
+fn mark<P: Marking>(conditions: &mut Vec<Condition>, policies: &[&ObjectKey]) {
     let names = quoted(policies.iter().take(FEW));
     let message = match policies.len() {
         0 => return,

@@ -1,14 +1,17 @@
-//! Turns the findings about a policy into its status, with one entry for each Gateway.
+//! Turns the findings about a policy into its status, with one entry for each Gateway, or for each GatewayClass that it targets.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::mem::discriminant;
 use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_api::types::{Condition, OWN_GROUP, ParentReference, PolicyStatus};
+use postern_api::kinds::Kind;
+use postern_api::relations::CLASS_POLICY_KINDS;
+use postern_api::types::{Condition, MAX_ANCESTORS, OWN_GROUP, ParentReference, PolicyStatus};
 use postern_config::ObjectKey;
 
 use super::findings::Finding;
-use super::{OwnPolicy, Reported, Tally, programmed};
+use super::{OwnPolicy, Reported, Tally, classes, programmed};
 use crate::conditions::{ConditionType, Conditions, with_warning};
 use crate::inputs::Input;
 use crate::policy::{Merge, Unattached, exists, unattached, unselected};
@@ -51,18 +54,34 @@ pub(super) fn report<P: OwnPolicy>(
     if key.is_converted() && !by_gateway.is_empty() && by_gateway.iter().all(is_flawless) {
         return Some(Reported { status: None, generation, gateways: Vec::new(), risks: Vec::new() });
     }
-    let entries = by_gateway.iter().map(|(gateway, findings)| {
-        let name = (P::Object::KIND, key.clone());
+    let name = (P::Object::KIND, key.clone());
+    let waiting = |gateway: &ObjectKey| {
         let carriers = || P::carriers(context, key, gateway, &targets);
-        let waiting = programmed::reconciling(context.observed, gateway, &name, generation, carriers);
-        entry(
-            inputs,
-            ParentReference::to_gateway(gateway),
-            policy.at_gateway::<P>(gateway, findings, waiting),
-        )
-    });
-    let mut ancestors = programmed::within_bounds(inputs, entries.collect());
-    let has_target = || targets.iter().any(|it| exists::<P>(inputs, it));
+        programmed::reconciling(context.observed, gateway, &name, generation, carriers)
+    };
+    let classes =
+        object.target_refs.iter().filter(|it| it.is_class() && CLASS_POLICY_KINDS.contains(&object.kind));
+    let classes = BTreeSet::from_iter(classes.map(|target| target.name.as_str()));
+    let mut ancestors = Vec::new();
+    for class in classes.iter().take(MAX_ANCESTORS) {
+        let mut gateways = by_gateway.clone();
+        gateways.retain(|gateway, _| inputs.inherited(gateway).is_some_and(|it| it.class == *class));
+        let ancestor = ParentReference {
+            kind: Kind::GatewayClass.into(),
+            namespace: None,
+            ..ParentReference::to_gateway(&ObjectKey::new("", *class))
+        };
+        ancestors
+            .extend(policy.at_class::<P>(class, &gateways, waiting).map(|all| entry(inputs, ancestor, all)));
+    }
+    if classes.is_empty() {
+        let entries = by_gateway.iter().map(|(gateway, findings)| {
+            let conditions = policy.conditions::<P>(Some(gateway), findings, waiting(gateway));
+            entry(inputs, ParentReference::to_gateway(gateway), conditions)
+        });
+        ancestors = programmed::within_bounds(inputs, entries.collect());
+    }
+    let has_target = || !classes.is_empty() || targets.iter().any(|it| exists::<P>(inputs, it));
     if ancestors.is_empty() && !has_target() {
         // Without a target the policy has no Gateway, so it names itself as its ancestor.
         let itself = ParentReference {
@@ -109,14 +128,38 @@ impl Subject<'_, '_> {
             && self.missing.is_empty()
     }
 
-    /// Returns the policy's conditions at a Gateway. `waiting` is why the Gateway's data planes do not have the policy yet.
-    fn at_gateway<P: OwnPolicy>(
+    /// Returns the policy's conditions for all `gateways` of a class together; `None` for the class of another controller.
+    fn at_class<P: OwnPolicy>(
         &self,
-        gateway: &ObjectKey,
+        class: &str,
+        gateways: &BTreeMap<&ObjectKey, Vec<&Finding>>,
+        waiting: impl Fn(&ObjectKey) -> Option<Refusal>,
+    ) -> Option<Vec<Condition>> {
+        match classes::admit(&self.context.inputs, &self.key.namespace, class, !gateways.is_empty()) {
+            Ok(is_ours) => is_ours.then_some(())?,
+            Err(refusal) => {
+                return Some(Conditions::new(self.metadata).no(ConditionType::Accepted, &refusal).sorted());
+            }
+        }
+        // The status has to stay small with hundreds of Gateways, so only the first few findings of each sort are kept.
+        let all = Vec::from_iter(BTreeSet::from_iter(gateways.values().flatten().copied()));
+        let sorts = all.chunk_by(|one, other| discriminant(*one) == discriminant(*other));
+        let findings = Vec::from_iter(sorts.flat_map(|sort| sort.iter().copied().take(FEW)));
+        let waiting = gateways.keys().find_map(|gateway| {
+            let Refusal { reason, message } = waiting(gateway)?;
+            Some(reason.because(format!("Gateway `{gateway}`: {message}")))
+        });
+        Some(self.conditions::<P>(gateways.keys().next().copied(), &findings, waiting))
+    }
+
+    /// Returns the policy's conditions at a Gateway. `waiting` is why the Gateway's data planes do not have the policy yet.
+    fn conditions<P: OwnPolicy>(
+        &self,
+        gateway: Option<&ObjectKey>,
         findings: &[&Finding],
         waiting: Option<Refusal>,
     ) -> Vec<Condition> {
-        let Problems { refusal, unresolved } = P::problems(self.context, self.key, Some(gateway));
+        let Problems { refusal, unresolved } = P::problems(self.context, self.key, gateway);
         let conditions = Conditions::new(self.metadata).resolved(unresolved.as_ref());
         let decides = findings.contains(&&Finding::Decides);
         let mut refusals = Vec::from_iter(refusal.into_iter().chain(self.unsupported.iter().cloned()));

@@ -151,6 +151,10 @@ pub(super) fn unserved<P: OwnPolicy>(
     policy: &AttachedPolicy<'_, P>,
     missing: &BTreeMap<&str, Refusal>,
 ) -> Option<Finding> {
+    // The listeners that a team chooses are no mistake in the policy of its class.
+    if policy.class.is_some() {
+        return None;
+    }
     let missing = policy.section.and_then(|name| missing.get(name)).map(|refusal| refusal.message.clone());
     missing.or_else(|| without_http(policy.target, policy.section)).map(Finding::NoSection)
 }

@@ -12,7 +12,7 @@ use crate::gateway::Gateways;
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::plan::access::layer4_levels;
 use crate::plan::{AccessPlans, served_listeners};
-use crate::policy::access::{AccessPolicies, closes_layer4, http_checks};
+use crate::policy::access::{AccessPolicies, closes_layer4};
 use crate::policy::{Attached, AttachedPolicy, Scope, levels, named_guards};
 use crate::refusal::{Reason, quoted, sentence};
 use crate::risks::{Risk, RiskKind};
@@ -53,7 +53,7 @@ impl OwnPolicy for AccessPolicy {
                     add(&mut findings, context, target, gateway, &levels, traffic);
                 }
             }
-            for policy in attached.iter().filter(|it| !served.contains(&it.section)) {
+            for policy in attached.iter().filter(|it| it.class.is_none() && !served.contains(&it.section)) {
                 let message = match policy.section.and_then(|name| missing.get(name)) {
                     Some(refusal) => refusal.message.clone(),
                     // It is no mistake if this Gateway does not serve the route rule that the policy names.
@@ -128,7 +128,7 @@ fn add(
             found.extend(policy.warnings.iter().cloned().map(Finding::Warning));
             found.extend(policy.risks.iter().cloned().map(Finding::Risk));
             if replaced_by.is_none() {
-                if traffic == Traffic::Layer4 && policy.settings.fault.is_none() {
+                if traffic == Traffic::Layer4 && attached.class.is_none() && policy.settings.fault.is_none() {
                     found.extend(without_http(attached, &policy.settings).map(Finding::Risk));
                 }
                 let spec = &attached.object.spec;
@@ -181,7 +181,7 @@ fn without_http(
 ) -> Option<Risk> {
     let (spec, target) = (&attached.object.spec, attached.target);
     if let Some(listener) = attached.section.filter(|_| closes_layer4(spec)) {
-        let checks = quoted(http_checks(spec));
+        let checks = quoted(spec.http_checks());
         return Some(Risk {
             path: "spec.targetRefs".into(),
             fact: format!(
@@ -192,7 +192,7 @@ fn without_http(
         });
     }
     let has_other_rules = settings.connection_rules() != settings.authorization;
-    let checks = quoted(http_checks(spec).filter(|check| *check != "authorization" || has_other_rules));
+    let checks = quoted(spec.http_checks().filter(|check| *check != "authorization" || has_other_rules));
     (!checks.is_empty()).then(|| Risk {
         path: "spec".into(),
         fact: format!("the policy covers TCP, TLS or UDP listeners of {target}, whose traffic is not subject to {checks}"),

@@ -6,6 +6,7 @@
 mod addresses;
 mod affected;
 mod backend_tls;
+mod classes;
 mod entries;
 mod findings;
 mod guards;
@@ -235,7 +236,11 @@ impl<P: OwnPolicy> Stage for OwnStatuses<P> {
         let skipped = if has_grown { inputs.policy_targets::<P::Object>() } else { Vec::new() };
         let changed = changes.policy_targets::<P::Object>().chain(skipped);
         let changed = changed.filter(|target| self.watched.covers(&target.key)).cloned();
-        let examined = self.targets.refresh(inputs, changes, changed, |it| P::findings(context, it));
+        let examined = self.targets.refresh(inputs, changes, changed, |target| {
+            let mut findings = P::findings(context, target)?;
+            classes::examine(context, P::Object::KIND, target, &mut findings);
+            Some(findings)
+        });
         let mut outdated = self.count(&examined);
         let before = std::mem::replace(&mut self.observed, context.observed.clone());
         outdated.extend(programmed::concerned(context, P::Object::KIND, &before));

@@ -3,6 +3,7 @@
 //! The schemas are read from the files in `crds`, which a test compares with the types. Generating the CRDs here would take most
 //! of the time of a short command.
 
+mod class_rules;
 mod parameter_rules;
 mod rules;
 

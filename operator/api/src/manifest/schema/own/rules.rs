@@ -15,10 +15,16 @@ use crate::types::{AccessPolicySpec, label_keys_rule};
 /// A function that returns where a value violates a validation rule.
 pub(super) type Violations = fn(&Node) -> Vec<RelativePath>;
 
+const TRAFFIC_KINDS: &[Kind] = &[Kind::Gateway, Kind::ListenerSet, Kind::HttpRoute, Kind::GrpcRoute];
+
 const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
     (cel::HAS_TARGET, |spec| violated(!has_items(spec, "targetRefs") && !has_items(spec, "targetSelectors"))),
-    (cel::TRAFFIC_TARGETS, |targets| {
-        other_targets(targets, &[Kind::Gateway, Kind::ListenerSet, Kind::HttpRoute, Kind::GrpcRoute])
+    (cel::TRAFFIC_TARGETS, |targets| other_targets(targets, TRAFFIC_KINDS)),
+    (cel::TRAFFIC_TARGET_REFS, |targets| {
+        other_targets(targets, &[TRAFFIC_KINDS, &[Kind::GatewayClass]].concat())
+    }),
+    (cel::ACCESS_TARGET_REFS, |targets| {
+        other_targets(targets, &[&AccessPolicySpec::TARGET_KINDS[..], &[Kind::GatewayClass]].concat())
     }),
     (cel::BACKEND_TARGETS, |targets| other_targets(targets, BACKEND_KINDS)),
     (cel::LABEL_VALUES, |requirement| {
@@ -133,7 +139,8 @@ const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
 
 /// Returns the Rust validation rule that checks the same as a CEL expression; `None` if there is none.
 pub(super) fn counterpart(expression: &str, message: &'static str) -> Option<Rule> {
-    let violations: Violations = match COUNTERPARTS.iter().find(|(cel, _)| cel.rule == expression) {
+    let mut all = COUNTERPARTS.iter().chain(super::class_rules::COUNTERPARTS);
+    let violations: Violations = match all.find(|(cel, _)| cel.rule == expression) {
         Some((_, violations)) => *violations,
         None if label_keys_rule()["rule"] == expression => {
             |labels| violating_keys(labels, |key| !LABEL_KEY.is_match(key))

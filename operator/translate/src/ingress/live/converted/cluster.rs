@@ -15,6 +15,7 @@ use crate::inputs::grants::Referrer;
 use crate::inputs::targets::Target;
 use crate::inputs::{Inputs, annotated};
 use crate::kinds::Kind;
+use crate::policy::Attached;
 use crate::refusal::{Reason, Refusal, quoted};
 use crate::snapshot::ClassSettings;
 
@@ -94,10 +95,10 @@ impl<'i, 'a> Visible<'i, 'a> {
         Self { inputs, class, namespaces, config_maps, refusals, forbidden_secrets }
     }
 
-    /// Returns whether a TrafficPolicy of a Gateway or of one of its listeners has `retry`.
+    /// Returns whether a TrafficPolicy of a Gateway, of its class or of one of its listeners has `retry`.
     pub(super) fn has_retry(&self, gateway: &ObjectKey) -> bool {
-        let policies = self.inputs.policies_of::<TrafficPolicy>(&Target::gateway(gateway));
-        policies.iter().any(|(_, policy)| policy.spec.retry.is_some())
+        let policies = Attached::<TrafficPolicy>::new(self.inputs, &Target::gateway(gateway));
+        policies.iter().any(|policy| policy.object.spec.retry.is_some())
     }
 }
 
