@@ -40,8 +40,8 @@ spec:
               is not set takes its value from the parameters of the GatewayClass, or else has
               its default. Lists, `backendRef`, `samplingRate` and `clientAddress` are replaced
               as a whole. Everything else is merged field by field. `postern serve` applies
-              only `dataPlane`, `backends`, `telemetry`, `listenerSets` and `locked`, because it
-              runs no pods and no Service.
+              only `dataPlane`, `backends`, `telemetry`, `listenerSets`, `tls` and `locked`,
+              because it runs no pods and no Service.
             properties:
               autoscaling:
                 description: "Creates a HorizontalPodAutoscaler for each Gateway, which scales the pods by CPU usage. `{}` turns it on with the defaults. The cluster needs a metrics server. In a Gateway's parameters, it replaces `replicas` of the GatewayClass, and the other way round. Default: off."
@@ -1313,6 +1313,18 @@ spec:
                         - message: numerator must be less than or equal to denominator
                           rule: self.numerator <= self.denominator
                     type: object
+                type: object
+              tls:
+                description: >-
+                  Requirements for all listeners that terminate TLS, including those of
+                  ListenerSets. A change restarts no pod.
+                properties:
+                  minVersion:
+                    description: "The oldest version of TLS that clients can use, in quotes. The options of a listener or an Ingress can only raise it. Default: `1.2`."
+                    enum:
+                    - "1.2"
+                    - "1.3"
+                    type: string
                 type: object
             type: object
             x-kubernetes-validations:

@@ -40,7 +40,7 @@ spec:
           and rules, per period and at the same time.
         properties:
           spec:
-            description: "Limits on requests. Policies add up: every limit from the Gateway down to the rule must admit a request."
+            description: "Limits on requests. Policies add up: every limit from the GatewayClass down to the rule must admit a request."
             properties:
               headers:
                 description: "`Standard` adds `RateLimit` and `RateLimit-Policy` to responses, and `Retry-After` to refusals. `None` adds none of them. Default: `Standard`."
@@ -312,9 +312,23 @@ spec:
                 minimum: 400
                 type: integer
               targetRefs:
-                description: "The Gateways, ListenerSets and routes that the policy limits. Each target has its own counters, which all of its rules share. `sectionName` names a listener or a rule. If the target has no section of that name, the policy covers the whole target. Default: none."
+                description: "The GatewayClasses, Gateways, ListenerSets and routes that the policy limits. Each target has its own counters at each Gateway, which all of its rules share. `sectionName` names a listener or a rule. If the target has no section of that name, the policy covers the whole target. Default: none."
                 items:
                   properties:
+                    exemptNamespaces:
+                      description: "The namespaces whose Gateways a policy for a GatewayClass does not cover. Default: none."
+                      properties:
+                        matchLabels:
+                          additionalProperties:
+                            maxLength: 63
+                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                            type: string
+                          description: The labels, all of which a namespace must have.
+                          maxProperties: 16
+                          type: object
+                      required:
+                      - matchLabels
+                      type: object
                     group:
                       description: The API group of the target. It is empty for a Service.
                       maxLength: 253
@@ -326,7 +340,7 @@ spec:
                       pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
                       type: string
                     name:
-                      description: The name of the target, in the policy's own namespace.
+                      description: "The name of the target: a GatewayClass, or an object in the policy's own namespace."
                       maxLength: 253
                       minLength: 1
                       type: string
@@ -340,15 +354,18 @@ spec:
                   - kind
                   - name
                   type: object
+                  x-kubernetes-validations:
+                  - message: exemptNamespaces needs the kind GatewayClass and at least one label
+                    rule: "!has(self.exemptNamespaces) || (self.kind == 'GatewayClass' && size(self.exemptNamespaces.matchLabels) > 0)"
                 maxItems: 64
                 type: array
                 x-kubernetes-validations:
                 - message: >-
-                    a target must be a Gateway, ListenerSet, HTTPRoute or GRPCRoute of the group
-                    gateway.networking.k8s.io
+                    a target must be a GatewayClass, Gateway, ListenerSet, HTTPRoute or GRPCRoute
+                    of the group gateway.networking.k8s.io
                   rule: >-
-                    self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute'] &&
-                    (!has(t.group) || t.group == 'gateway.networking.k8s.io'))
+                    self.all(t, t.kind in ['GatewayClass', 'Gateway', 'ListenerSet', 'HTTPRoute',
+                    'GRPCRoute'] && t.group == 'gateway.networking.k8s.io')
               targetSelectors:
                 description: "Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none."
                 items:
@@ -439,6 +456,10 @@ spec:
               rule: >-
                 (has(self.targetRefs) && size(self.targetRefs) > 0) ||
                 (has(self.targetSelectors) && size(self.targetSelectors) > 0)
+            - message: >-
+                a policy for a GatewayClass can target only GatewayClasses, at most 16, and
+                without sectionName
+              rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || (size(self.targetRefs) <= 16 && (!has(self.targetSelectors) || size(self.targetSelectors) == 0) && self.targetRefs.all(t, t.kind == 'GatewayClass' && !has(t.sectionName)))"
           status:
             description: The state of the object, as controllers report it.
             properties:

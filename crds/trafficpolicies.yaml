@@ -543,9 +543,23 @@ spec:
                     type: object
                 type: object
               targetRefs:
-                description: "The Gateways, ListenerSets, HTTPRoutes and GRPCRoutes that the policy applies to. `sectionName` names a listener or a rule. Default: none."
+                description: "The GatewayClasses, Gateways, ListenerSets, HTTPRoutes and GRPCRoutes that the policy applies to. `sectionName` names a listener or a rule. Default: none."
                 items:
                   properties:
+                    exemptNamespaces:
+                      description: "The namespaces whose Gateways a policy for a GatewayClass does not cover. Default: none."
+                      properties:
+                        matchLabels:
+                          additionalProperties:
+                            maxLength: 63
+                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                            type: string
+                          description: The labels, all of which a namespace must have.
+                          maxProperties: 16
+                          type: object
+                      required:
+                      - matchLabels
+                      type: object
                     group:
                       description: The API group of the target. It is empty for a Service.
                       maxLength: 253
@@ -557,7 +571,7 @@ spec:
                       pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
                       type: string
                     name:
-                      description: The name of the target, in the policy's own namespace.
+                      description: "The name of the target: a GatewayClass, or an object in the policy's own namespace."
                       maxLength: 253
                       minLength: 1
                       type: string
@@ -571,15 +585,18 @@ spec:
                   - kind
                   - name
                   type: object
+                  x-kubernetes-validations:
+                  - message: exemptNamespaces needs the kind GatewayClass and at least one label
+                    rule: "!has(self.exemptNamespaces) || (self.kind == 'GatewayClass' && size(self.exemptNamespaces.matchLabels) > 0)"
                 maxItems: 64
                 type: array
                 x-kubernetes-validations:
                 - message: >-
-                    a target must be a Gateway, ListenerSet, HTTPRoute or GRPCRoute of the group
-                    gateway.networking.k8s.io
+                    a target must be a GatewayClass, Gateway, ListenerSet, HTTPRoute or GRPCRoute
+                    of the group gateway.networking.k8s.io
                   rule: >-
-                    self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute'] &&
-                    (!has(t.group) || t.group == 'gateway.networking.k8s.io'))
+                    self.all(t, t.kind in ['GatewayClass', 'Gateway', 'ListenerSet', 'HTTPRoute',
+                    'GRPCRoute'] && t.group == 'gateway.networking.k8s.io')
               targetSelectors:
                 description: "Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none."
                 items:
@@ -693,6 +710,10 @@ spec:
               rule: >-
                 (has(self.targetRefs) && size(self.targetRefs) > 0) ||
                 (has(self.targetSelectors) && size(self.targetSelectors) > 0)
+            - message: >-
+                a policy for a GatewayClass can target only GatewayClasses, at most 16, and
+                without sectionName
+              rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || (size(self.targetRefs) <= 16 && (!has(self.targetSelectors) || size(self.targetSelectors) == 0) && self.targetRefs.all(t, t.kind == 'GatewayClass' && !has(t.sectionName)))"
             - message: enforce can only name settings that this policy sets
               rule: "!has(self.enforce) || self.enforce.all(f, (f == 'timeouts' && has(self.timeouts)) || (f == 'balancing' && has(self.balancing)) || (f == 'retry' && has(self.retry)) || (f == 'requestBody' && has(self.requestBody)) || (f == 'requestBuffer' && has(self.requestBuffer)) || (f == 'compression' && has(self.compression)) || (f == 'responseHeaders' && has(self.responseHeaders)) || (f == 'errorResponses' && has(self.errorResponses)) || (f == 'useClientProtocol' && has(self.useClientProtocol)) || (f == 'cache' && has(self.cache)))"
           status:

@@ -40,7 +40,7 @@ spec:
         description: "Who may use Gateways, listeners, ListenerSets, routes and rules: client networks, logins, tokens, passwords, API keys, client certificates and external authorization."
         properties:
           spec:
-            description: "Checks that a request has to pass. Policies add up: every policy from the Gateway down to the rule must admit the request."
+            description: "Checks that a request has to pass. Policies add up: every policy from the GatewayClass down to the rule must admit the request."
             properties:
               additive:
                 description: "Whether this policy adds to a `replaceable` one at a higher level, instead of taking its place. Default: `false`."
@@ -1405,9 +1405,23 @@ spec:
                 description: "Whether an enforced AccessPolicy at a lower level takes the place of this one, instead of adding to it. Default: `false`."
                 type: boolean
               targetRefs:
-                description: "The Gateways, ListenerSets and routes that the policy protects. `sectionName` names a listener or a rule. If the target has no section of that name, the policy covers the whole target. Default: none."
+                description: "The GatewayClasses, Gateways, ListenerSets and routes that the policy protects. `sectionName` names a listener or a rule. If the target has no section of that name, the policy covers the whole target. Default: none."
                 items:
                   properties:
+                    exemptNamespaces:
+                      description: "The namespaces whose Gateways a policy for a GatewayClass does not cover. Default: none."
+                      properties:
+                        matchLabels:
+                          additionalProperties:
+                            maxLength: 63
+                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                            type: string
+                          description: The labels, all of which a namespace must have.
+                          maxProperties: 16
+                          type: object
+                      required:
+                      - matchLabels
+                      type: object
                     group:
                       description: The API group of the target. It is empty for a Service.
                       maxLength: 253
@@ -1419,7 +1433,7 @@ spec:
                       pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
                       type: string
                     name:
-                      description: The name of the target, in the policy's own namespace.
+                      description: "The name of the target: a GatewayClass, or an object in the policy's own namespace."
                       maxLength: 253
                       minLength: 1
                       type: string
@@ -1433,16 +1447,19 @@ spec:
                   - kind
                   - name
                   type: object
+                  x-kubernetes-validations:
+                  - message: exemptNamespaces needs the kind GatewayClass and at least one label
+                    rule: "!has(self.exemptNamespaces) || (self.kind == 'GatewayClass' && size(self.exemptNamespaces.matchLabels) > 0)"
                 maxItems: 64
                 type: array
                 x-kubernetes-validations:
                 - message: >-
-                    a target must be a Gateway, ListenerSet, HTTPRoute, GRPCRoute, TCPRoute,
-                    TLSRoute or UDPRoute of the group gateway.networking.k8s.io
+                    a target must be a GatewayClass, Gateway, ListenerSet, HTTPRoute, GRPCRoute,
+                    TCPRoute, TLSRoute or UDPRoute of the group gateway.networking.k8s.io
                   rule: >-
-                    self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute',
-                    'TCPRoute', 'TLSRoute', 'UDPRoute'] && (!has(t.group) || t.group ==
-                    'gateway.networking.k8s.io'))
+                    self.all(t, t.kind in ['GatewayClass', 'Gateway', 'ListenerSet', 'HTTPRoute',
+                    'GRPCRoute', 'TCPRoute', 'TLSRoute', 'UDPRoute'] && t.group ==
+                    'gateway.networking.k8s.io')
               targetSelectors:
                 description: "Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none."
                 items:
@@ -1546,6 +1563,30 @@ spec:
               rule: "!(has(self.csrf) || has(self.authentication) || has(self.authorization) || has(self.external)) || !((has(self.targetRefs) && self.targetRefs.exists(t, t.kind in ['TCPRoute', 'TLSRoute', 'UDPRoute'])) || (has(self.targetSelectors) && self.targetSelectors.exists(t, t.kind in ['TCPRoute', 'TLSRoute', 'UDPRoute'])))"
             - message: "trustedAddresses needs authentication or external: to admit only some networks, use addresses.allow"
               rule: "!has(self.trustedAddresses) || size(self.trustedAddresses) == 0 || has(self.authentication) || has(self.external)"
+            - message: >-
+                a policy for a GatewayClass can target only GatewayClasses, at most 16, and
+                without sectionName
+              rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || (size(self.targetRefs) <= 16 && (!has(self.targetSelectors) || size(self.targetSelectors) == 0) && self.targetRefs.all(t, t.kind == 'GatewayClass' && !has(t.sectionName)))"
+            - message: >-
+                a policy for a GatewayClass must have addresses, csrf, authentication,
+                authorization or external
+              rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || has(self.addresses) || has(self.csrf) || has(self.authentication) || has(self.authorization) || has(self.external)"
+            - message: "a policy for a GatewayClass cannot be replaceable: use exemptNamespaces"
+              rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || !has(self.replaceable) || !self.replaceable"
+            - message: >-
+                a login for a GatewayClass cannot have session.cookieDomain or
+                session.secretRef, with which one team could use the sessions of another
+              rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || !has(self.authentication) || self.authentication.anyOf.all(m, !has(m.oidc) || !has(m.oidc.session) || !(has(m.oidc.session.cookieDomain) || has(m.oidc.session.secretRef)))"
+            - message: >-
+                clientCertificate needs secretRef in a policy for a GatewayClass, or each team
+                could choose the CA
+              rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || !has(self.authentication) || self.authentication.anyOf.all(m, !has(m.clientCertificate) || has(m.clientCertificate.secretRef))"
+            - message: addresses.allow must have networks such as 10.0.0.0/8, or single addresses
+              rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || !has(self.addresses) || !has(self.addresses.allow) || size(self.addresses.allow) > 5000 || self.addresses.allow.all(n, n.matches(':|^((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.]|$|/([12]?[0-9]|3[0-2])$)){4}$'))"
+            - message: addresses.deny must have networks such as 10.0.0.0/8, or single addresses
+              rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || !has(self.addresses) || !has(self.addresses.deny) || size(self.addresses.deny) > 5000 || self.addresses.deny.all(n, n.matches(':|^((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.]|$|/([12]?[0-9]|3[0-2])$)){4}$'))"
+            - message: trustedAddresses must have networks such as 10.0.0.0/8, or single addresses
+              rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || !has(self.trustedAddresses) || size(self.trustedAddresses) > 5000 || self.trustedAddresses.all(n, n.matches(':|^((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.]|$|/([12]?[0-9]|3[0-2])$)){4}$'))"
           status:
             description: The state of the object, as controllers report it.
             properties:
