@@ -37,6 +37,7 @@ mod sessions;
 mod shadows;
 mod skew;
 mod soak;
+mod teams;
 mod tenants;
 mod undecodable;
 mod workloads;
@@ -116,6 +117,8 @@ enum Suite {
     Skew(skew::Options),
     /// An hour of all kinds of traffic during changes, rollouts, renewals and failovers, on three nodes
     Soak(soak::Options),
+    /// That no team can lift the policies of a GatewayClass, with the roles of the chart
+    Teams(teams::Options),
     /// The latency of changes while another tenant does its worst
     Tenants(tenants::Options),
     /// That objects which cannot be decoded affect no other tenant
@@ -170,6 +173,7 @@ async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
         Suite::Shadows(options) => shadows::run(&cluster, report, &options).await,
         Suite::Skew(options) => skew::run(&cluster, report, &options).await,
         Suite::Soak(options) => soak::run(&cluster, report, &options).await,
+        Suite::Teams(options) => teams::run(&cluster, report, &options).await,
         Suite::Tenants(options) => tenants::run(&cluster, report, &options).await,
         Suite::Undecodable => undecodable::run(&cluster, report).await,
         Suite::Workloads => workloads::run(&cluster, report).await,

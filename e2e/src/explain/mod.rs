@@ -100,14 +100,14 @@ async fn settled(program: &Path, line: &str) -> Result<String, Error> {
     observe(TIMEOUT, is_expected, look).await
 }
 
-/// Writes a kubeconfig for an account of the namespace, and returns its path.
-async fn kubeconfig_of(cluster: &Cluster, account: &str) -> Result<PathBuf, Error> {
-    let token = request_token(cluster, (NAMESPACE, account), None, None).await?;
+/// Writes a kubeconfig for an account of a namespace, and returns its path.
+pub async fn kubeconfig_of(cluster: &Cluster, namespace: &str, account: &str) -> Result<PathBuf, Error> {
+    let token = request_token(cluster, (namespace, account), None, None).await?;
     let mut config = serde_json::to_value(Kubeconfig::read()?)?;
     config["users"] = json!([{ "name": account, "user": { "token": token } }]);
     for context in config["contexts"].as_array_mut().into_iter().flatten() {
         context["context"]["user"] = account.into();
-        context["context"]["namespace"] = NAMESPACE.into();
+        context["context"]["namespace"] = namespace.into();
     }
     let file = env::temp_dir().join(format!("postern-explain-{}.json", std::process::id()));
     fs::write(&file, config.to_string())?;
@@ -122,7 +122,7 @@ fn is_told_once(says: &str) -> bool {
 
 /// The administrator of the namespace gets the answers of the cluster's administrator. `check` skips what is outside of it.
 async fn own_namespace(cluster: &Cluster, report: &mut Report, program: &Path) -> Result<(), Error> {
-    let file = kubeconfig_of(cluster, ADMINISTRATOR).await?;
+    let file = kubeconfig_of(cluster, NAMESPACE, ADMINISTRATOR).await?;
     let outputs = join_all(COMMANDS.map(|line| execute(program, line, Some(&file)))).await;
     fs::remove_file(&file)?;
     for (line, output) in COMMANDS.into_iter().zip(outputs) {
@@ -149,7 +149,7 @@ async fn own_namespace(cluster: &Cluster, report: &mut Report, program: &Path) -
 
 /// A user who may read one namespace gets the same answer for it, and is told what is missing.
 async fn few_rights(cluster: &Cluster, report: &mut Report, program: &Path) -> Result<(), Error> {
-    let file = kubeconfig_of(cluster, VIEWER).await?;
+    let file = kubeconfig_of(cluster, NAMESPACE, VIEWER).await?;
     let output = execute(program, ROUTE, Some(&file)).await;
     let watched = timeout(TIMEOUT, execute(program, WATCH, Some(&file))).await;
     fs::remove_file(&file)?;
@@ -209,7 +209,8 @@ async fn ask(address: SocketAddr) {
     }
 }
 
-async fn execute(program: &Path, line: &str, kubeconfig: Option<&Path>) -> Result<Output, Error> {
+/// Runs the program with the words of `line`, as the user of a kubeconfig or else of KUBECONFIG.
+pub async fn execute(program: &Path, line: &str, kubeconfig: Option<&Path>) -> Result<Output, Error> {
     let mut command = command(program, line);
     if let Some(kubeconfig) = kubeconfig {
         command.arg("--kubeconfig").arg(kubeconfig);
