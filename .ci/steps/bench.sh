@@ -1,8 +1,8 @@
 # Measurements that need an idle machine. A missed time is only reported, and every other failure fails the run.
 
 # `loop` is last, since its edits make cargo compile our crates again.
-steps=(tools programs latency edits tenants overload page-times replay-times proofs ingress-scale timed-tests microbenchmarks
-  proxies large-fleet rivals loop)
+steps=(tools programs latency edits tenants overload page-times replay-times proofs class-proof ingress-scale timed-tests
+  microbenchmarks proxies large-fleet class-edits rivals loop)
 
 # Times changes of routes, and new Gateways.
 latency() { time_changes; }
@@ -14,6 +14,9 @@ edits() { time_changes --routes 5000 --changes 100 --gateways 1 --max-ratio 1.4;
 large-fleet() {
   time_changes --routes 10 --changes 20 --gateways 1 --fleet 500 --fleet-routes 20000 --fleet-policies 2000 --max-operator 384
 }
+
+# Times the edits of a GatewayClass's policy for 500 Gateways in 500 namespaces. Uninstalling would wait minutes for their deletion.
+class-edits() { timed '^FAILED +the slowest edit ' on_node class-edits e2e/run --keep 'teams --fleet 500'; }
 
 # time_changes OPTION..: runs the suite `latency`.
 time_changes() { timed '^FAILED .*: p(50|99) of ' on_node "$step" as_shipped "latency $* $(if_stale --max-resident inf)"; }
@@ -49,6 +52,13 @@ replay-times() (
 proofs() (
   programs
   timed ': ([5-9]|[0-9]{2,})(\.[0-9]+)? CPU seconds$' operator/cli/tests/cli/every/benchmark "$POSTERN_PROGRAMS/postern"
+)
+
+# Measures a proof for a GatewayClass with 500 Gateways and 20,000 routes.
+class-proof() (
+  programs
+  timed ': (1[5-9]|[2-9][0-9]|[0-9]{3,})(\.[0-9]+)? CPU seconds$' \
+    operator/cli/tests/cli/every/class-benchmark "$POSTERN_PROGRAMS/postern"
 )
 
 # Measures the CPU time of the operator and of `postern serve` for 4,000 Ingresses.

@@ -89,6 +89,10 @@ def main() -> None:
             print(f"note: {message}, so these figures include timers", file=sys.stderr)
         postern, dataplane = (args.postern, stopped or args.dataplane) if args.dataplane else (stopped or args.postern, None)
         counted = count(postern, dataplane, {it: known[it] for it in args.case or known}, recorded, args.profiles)
+    # Fewer instructions would mean that the policy of the class is not applied.
+    of_class, of_gateway = (counted.get(it, {}).get("instructions") for it in ("class-jwt", "jwt"))
+    if of_class and of_gateway and abs(of_class / of_gateway - 1) > TOLERANCE:
+        sys.exit(f"a request takes {of_class:,} instructions under a policy of the class, and {of_gateway:,} under the Gateway's")
     if args.record:
         merged = recorded | counted
         lines = [f"  {json.dumps(name)}: {json.dumps(merged[name])}" for name in known if name in merged]

@@ -46,6 +46,13 @@ def authenticated(method: Manifest, entries: dict[str, str], headers: dict[str, 
     return Case(request=clients.Request(headers=headers), objects=objects)
 
 
+def of_class(case: Case) -> Case:
+    """The same case, with policies that target the GatewayClass."""
+    target = {"group": "gateway.networking.k8s.io", "kind": "GatewayClass", "name": "postern"}
+    moved = [it | {"spec": it["spec"] | {"targetRefs": [target]}} if "spec" in it else it for it in case.objects]
+    return case._replace(objects=moved)
+
+
 def scenarios() -> dict[str, Case]:
     """The cases that `run` has as scenarios, under the same names, except that `plain` is its `h1`."""
     secure = partial(clients.http1, tls=True)
@@ -71,10 +78,12 @@ def guards() -> dict[str, Case]:
     jwt = {"issuer": "bench", "audiences": ["bench"], "keys": {"secretRef": {"name": "bench"}}}
     key_set = json.dumps({"keys": [{"kty": "oct", "alg": "HS256", "k": base64url(SECRET)}]})
     bearer, key = {"authorization": f"Bearer {token()}"}, SECRET.hex()[:40]
+    with_jwt = authenticated({"jwt": jwt}, {"jwks": key_set}, bearer)
     return {
         "addresses": Case(objects=[policy("AccessPolicy", addresses={"allow": networks})]),
         "limit": Case(objects=[policy("RateLimitPolicy", limits=[limit])]),
         "api-key": authenticated({"apiKey": {"secretRefs": [{"name": "bench"}]}}, {"ada": key}, {"x-api-key": key}),
-        "jwt": authenticated({"jwt": jwt}, {"jwks": key_set}, bearer),
+        "jwt": with_jwt,
+        "class-jwt": of_class(with_jwt),
         "unchecked-token": Case(request=clients.Request(headers=bearer)),
     }
