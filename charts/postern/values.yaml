@@ -32,9 +32,11 @@ gatewayClass:
   name: postern
   labels: {}
   annotations: {}
-  # -- Defaults for all Gateways of the class, as a PosternParameters spec, such as replicas: 3. Needs the chart postern-crds
+  # -- Defaults for all Gateways of the class, as a PosternParameters spec, such as replicas: 3. Needs the chart postern-crds.
+  # If that is installed, the class gets parameters even if this is empty, so that policies in the release namespace can target it
   parameters: {}
-  # -- Instead of `parameters`, a reference to an existing PosternParameters: group, kind, name and namespace
+  # -- Instead of `parameters`, a reference to an existing PosternParameters: group, kind, name and namespace. Policies for the
+  # class then belong in that namespace
   parametersRef: {}
 
 # Support for Ingress objects in addition to the Gateway API. See docs/reference/ingress.md.
@@ -161,7 +163,7 @@ serviceAccount:
   annotations: {}
 
 rbac:
-  # -- Create the roles and their bindings
+  # -- Create the operator's roles and their bindings and, without watchNamespaces, the roles for teams. See docs/guides/tenants.md
   create: true
   # -- Namespaces in which the operator may create data planes and Services for XBackends. Empty means all watched namespaces
   gatewayNamespaces: []

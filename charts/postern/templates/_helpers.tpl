@@ -22,6 +22,20 @@
 {{- end -}}
 {{- end -}}
 
+{{/* People type these names, so they are short. A second installation has another controllerName, and perhaps the same full name. */}}
+{{- define "postern.teamRolePrefix" -}}
+{{- if ne .Values.controllerName "postern.dev/gateway-controller" -}}{{ .Release.Namespace }}:{{- end -}}
+{{- include "postern.fullname" . -}}
+{{- end -}}
+
+{{/* Not empty if the chart creates the parameters of its class. Even empty ones are of use, since policies for the class count only
+in their namespace. But a class is not accepted if the operator cannot read its parameters. */}}
+{{- define "postern.hasClassParameters" -}}
+{{- $isWatched := or (not .Values.watchNamespaces) (has .Release.Namespace .Values.watchNamespaces) -}}
+{{- $isPossible := and $isWatched (.Capabilities.APIVersions.Has "postern.dev/v1alpha1/PosternParameters") -}}
+{{- if or .Values.gatewayClass.parameters (and $isPossible (not .Values.gatewayClass.parametersRef)) -}}true{{- end -}}
+{{- end -}}
+
 {{- define "postern.serviceAccountName" -}}
 {{- .Values.serviceAccount.name | default (ternary (include "postern.fullname" .) "default" .Values.serviceAccount.create) -}}
 {{- end -}}

@@ -13,7 +13,7 @@ metadata:
 spec:
   controllerName: {{ .Values.controllerName }}
   description: A data plane of its own for every Gateway, by Postern
-  {{- if .Values.gatewayClass.parameters }}
+  {{- if include "postern.hasClassParameters" . }}
   parametersRef:
     group: postern.dev
     kind: PosternParameters
@@ -24,17 +24,17 @@ spec:
   parametersRef: {{- toYaml . | nindent 4 }}
   {{- end }}
   {{- end }}
-{{- with .Values.gatewayClass.parameters }}
+{{- if include "postern.hasClassParameters" . }}
 ---
 apiVersion: postern.dev/v1alpha1
 kind: PosternParameters
 metadata:
-  name: {{ include "postern.fullname" $ }}
-  namespace: {{ $.Release.Namespace }}
-  labels: {{- include "postern.labels" $ | nindent 4 }}
+  name: {{ include "postern.fullname" . }}
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "postern.labels" . | nindent 4 }}
   annotations:
     # The GatewayClass refers to it and is kept, too.
     helm.sh/resource-policy: keep
-spec: {{- toYaml . | nindent 2 }}
+spec: {{- .Values.gatewayClass.parameters | default dict | toYaml | nindent 2 }}
 {{- end }}
 {{- end }}

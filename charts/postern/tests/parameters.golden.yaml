@@ -236,6 +236,85 @@ rules:
     resources: [events]
     verbs: [create, patch]
 ---
+# Source: postern/templates/rbac/teams.yaml
+# Writes routes and the policies of their Services, but nothing that could change a Gateway or its guards.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: postern-route-author
+  labels:
+    app.kubernetes.io/component: team-role
+    app.kubernetes.io/instance: postern
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: postern
+    app.kubernetes.io/part-of: postern
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
+rules:
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [backendtlspolicies, grpcroutes, httproutes, tcproutes, tlsroutes, udproutes]
+    verbs: [get, list, watch, create, update, patch, delete]
+  - apiGroups: [gateway.networking.x-k8s.io]
+    resources: [xbackendtrafficpolicies]
+    verbs: [get, list, watch, create, update, patch, delete]
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [gateways, listenersets, referencegrants]
+    verbs: [get, list, watch]
+  - apiGroups: [gateway.networking.x-k8s.io]
+    resources: [xbackends, xtelemetrypolicies]
+    verbs: [get, list, watch]
+  - apiGroups: [postern.dev]
+    resources: [accesspolicies, backendpolicies, httpfilters, posternparameters, ratelimitpolicies, trafficpolicies]
+    verbs: [get, list, watch]
+---
+# Source: postern/templates/rbac/teams.yaml
+# Writes all kinds of the Gateway API and of Postern that have a namespace.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: postern-gateway-owner
+  labels:
+    app.kubernetes.io/component: team-role
+    app.kubernetes.io/instance: postern
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: postern
+    app.kubernetes.io/part-of: postern
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
+rules:
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [backendtlspolicies, gateways, grpcroutes, httproutes, listenersets, referencegrants, tcproutes, tlsroutes, udproutes]
+    verbs: [get, list, watch, create, update, patch, delete]
+  - apiGroups: [gateway.networking.x-k8s.io]
+    resources: [xbackends, xbackendtrafficpolicies, xtelemetrypolicies]
+    verbs: [get, list, watch, create, update, patch, delete]
+  - apiGroups: [postern.dev]
+    resources: [accesspolicies, backendpolicies, httpfilters, posternparameters, ratelimitpolicies, trafficpolicies]
+    verbs: [get, list, watch, create, update, patch, delete]
+---
+# Source: postern/templates/rbac/teams.yaml
+# Extends the role view, and so edit and admin, to the Gateway API. The chart postern-crds does that for Postern's own kinds.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: postern-viewer
+  labels:
+    app.kubernetes.io/component: team-role
+    app.kubernetes.io/instance: postern
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: postern
+    app.kubernetes.io/part-of: postern
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+rules:
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [backendtlspolicies, gatewayclasses, gateways, grpcroutes, httproutes, listenersets, referencegrants, tcproutes, tlsroutes, udproutes]
+    verbs: [get, list, watch]
+  - apiGroups: [gateway.networking.x-k8s.io]
+    resources: [xbackends, xbackendtrafficpolicies, xtelemetrypolicies]
+    verbs: [get, list, watch]
+---
 # Source: postern/templates/rbac/authenticator.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -19,10 +19,11 @@ pub async fn rules(cluster: &Cluster) -> Result<Vec<PolicyRule>, Error> {
     let ours = ListParams::default().labels("app.kubernetes.io/part-of=postern");
     let wide = Api::<ClusterRole>::all(cluster.client.clone()).list(&ours).await?;
     let narrow = Api::<Role>::all(cluster.client.clone()).list(&ours).await?;
-    // Roles that extend `view` and `edit` are for users.
-    let wide = wide
-        .into_iter()
-        .filter(|role| role.metadata.labels.iter().flatten().all(|(key, _)| !key.contains("aggregate-to")));
+    // The roles for teams, and those that extend `view` and `edit`, are for users.
+    let wide = wide.into_iter().filter(|role| {
+        let mut labels = role.metadata.labels.iter().flatten();
+        labels.all(|(key, value)| !key.contains("aggregate-to") && value != "team-role")
+    });
     let rules = wide.map(|role| role.rules).chain(narrow.into_iter().map(|role| role.rules));
     Ok(rules.flatten().flatten().collect())
 }
