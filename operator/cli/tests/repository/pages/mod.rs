@@ -1,5 +1,6 @@
 //! The project's Markdown pages: what they list is complete, what they name exists, and their lines have one width.
 
+mod company_rules;
 mod conformance;
 mod features;
 mod platforms;
