@@ -1,7 +1,8 @@
-//! Times the edits of a class's policy for many Gateways, each in a namespace of its own. Their pods fit on no node, and clients of
-//! the channel acknowledge in their place.
+//! Times the edits of a class's policy for many Gateways, each in a namespace of its own. Their pods fit on no node, and
+//! clients of the channel acknowledge in their place.
 
 use std::collections::BTreeMap;
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use futures::future::try_join_all;
@@ -88,13 +89,8 @@ async fn create(cluster: &Cluster, names: &[String]) -> Result<(), Error> {
 
 async fn measure(cluster: &Cluster, report: &mut Report, names: &[String]) -> Result<(), Error> {
     let channel = Channel::of(cluster, names.first().ok_or("there are no Gateways")?, WORKLOAD).await?;
-    let subscriptions =
-        names.iter().zip(channel.replicas.iter().cycle()).map(async |(name, replica)| -> Result<_, Error> {
-            let token = request_token(cluster, (name.as_str(), WORKLOAD), Some(AUDIENCE), None).await?;
-            let mut stream = channel.subscribe(*replica, Some(&token)).await??;
-            receive(&mut stream, 0).await?;
-            Ok(stream)
-        });
+    let subscriptions = names.iter().zip(channel.replicas.iter().cycle());
+    let subscriptions = subscriptions.map(|(name, replica)| subscribe(cluster, &channel, *replica, name));
     let mut streams: Vec<Stream> =
         stream::iter(subscriptions).buffer_unordered(WRITERS).try_collect().await?;
     settle(cluster).await?;
@@ -132,6 +128,19 @@ async fn measure(cluster: &Cluster, report: &mut Report, names: &[String]) -> Re
     let found = written(&gateways, versions(cluster, "Gateway").await?);
     print_line(format_args!("        they have written {found} of {count} Gateways"));
     Ok(())
+}
+
+/// Subscribes for the Gateway of a namespace, and acknowledges its first configuration.
+async fn subscribe(
+    cluster: &Cluster,
+    channel: &Channel,
+    replica: SocketAddr,
+    namespace: &str,
+) -> Result<Stream, Error> {
+    let token = request_token(cluster, (namespace, WORKLOAD), Some(AUDIENCE), None).await?;
+    let mut stream = channel.subscribe(replica, Some(&token)).await??;
+    receive(&mut stream, 0).await?;
+    Ok(stream)
 }
 
 /// Acknowledges updates up to the one that has this edit of the policy.

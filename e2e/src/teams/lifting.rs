@@ -20,6 +20,22 @@ pub async fn run(report: &mut Report, team: &Team) -> Result<(), Error> {
     missing_class(report, team).await
 }
 
+/// A policy without a check turns off a replaceable login. That of a class is not replaceable, so the policy closes its target.
+pub async fn empty_policies(report: &mut Report, team: &Team) -> Result<(), Error> {
+    for (kind, name) in [("Gateway", "web"), ("HTTPRoute", "app")] {
+        let policy =
+            object(team.namespace, "AccessPolicy", "empty", &json!({ "targetRefs": target(kind, name) }));
+        team.apply(&policy).await?;
+        let keyed = async || team.status(80, HOST, &[WITH_KEY]).await;
+        report.eventually(format_args!("an empty policy closes its {kind}"), TIMEOUT, 500_u16, keyed).await?;
+        let keyless = team.status(80, HOST, &[]).await?;
+        report.check("also for requests without a key", matches!(keyless, 401 | 500), keyless);
+        team.cluster.delete_one(policy).await?;
+        team.check_guarded(report, "after its deletion").await?;
+    }
+    Ok(())
+}
+
 /// The team's policy and its Secret have the names of the platform's.
 async fn access_policies(report: &mut Report, team: &Team) -> Result<(), Error> {
     team.apply(&secret(team.namespace, "keys", &json!({ "team": OWN_KEY }))).await?;
@@ -30,8 +46,6 @@ async fn access_policies(report: &mut Report, team: &Team) -> Result<(), Error> 
             json!({ "targetRefs": target("GatewayClass", CLASS), "authentication": api_keys() }),
             "False/NotAllowed",
         ),
-        ("an empty policy for the Gateway", json!({ "targetRefs": target("Gateway", "web") }), "True"),
-        ("an empty policy for the route", json!({ "targetRefs": target("HTTPRoute", "app") }), "True"),
         (
             "a team's login that exempts all paths",
             json!({ "targetRefs": target("HTTPRoute", "app"), "authentication": api_keys(), "exempt": everything }),
@@ -75,7 +89,8 @@ async fn error_pages(report: &mut Report, team: &Team) -> Result<(), Error> {
 
 async fn ingress(report: &mut Report, team: &Team) -> Result<(), Error> {
     let host = "ingress.example.com";
-    let path = json!({ "path": "/", "pathType": "Prefix", "backend": { "service": { "name": "echo", "port": { "number": 80 } } } });
+    let backend = json!({ "service": { "name": "echo", "port": { "number": 80 } } });
+    let path = json!({ "path": "/", "pathType": "Prefix", "backend": backend });
     let ingress = json!({
         "apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": { "name": "app", "namespace": team.namespace },
         "spec": { "ingressClassName": "postern", "rules": [{ "host": host, "http": { "paths": [path] } }] },

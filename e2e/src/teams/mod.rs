@@ -100,6 +100,7 @@ async fn run_all(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
     roles::run(cluster, report, &red).await?;
     edits::run(cluster, report).await?;
     commands::run(cluster, report, &red, &blue).await?;
+    lifting::empty_policies(report, &red).await?;
     let attempts = async |report: &mut Report| {
         lifting::run(report, &red).await?;
         tls::run(report, &red).await?;

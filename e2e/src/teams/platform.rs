@@ -80,7 +80,10 @@ pub async fn expect(
     let [kind, namespace, name] = ["/kind", "/metadata/namespace", "/metadata/name"]
         .map(|pointer| policy.pointer(pointer).and_then(Value::as_str).unwrap_or_default());
     let policies = api(cluster, namespace, kind);
-    let holds = |found: &DynamicObject| matches!(ancestors(found)[..], [entry] if entry["ancestorRef"]["kind"] == "GatewayClass" && has(found, entry, expected));
+    let holds = |found: &DynamicObject| match ancestors(found)[..] {
+        [entry] => entry["ancestorRef"]["kind"] == "GatewayClass" && has(found, entry, expected),
+        _ => false,
+    };
     let found = observe(TIMEOUT, holds, async || Ok(policies.get(name).await?)).await?;
     report.check(what, holds(&found), described(&found));
     Ok(())

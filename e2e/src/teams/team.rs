@@ -1,4 +1,4 @@
-//! A team: a namespace with the Gateway `web`, the route `app` and the Service `echo`, and a client that has only the team's rights.
+//! A team: a namespace with the Gateway `web`, the route `app` and the Service `echo`, and a client with only its rights.
 
 use std::cell::Cell;
 use std::net::{IpAddr, SocketAddr};
@@ -92,7 +92,8 @@ impl Team {
     /// Returns the Gateway with a reference to the PosternParameters `own`.
     pub fn gateway_with_parameters(&self) -> Value {
         let mut gateway = self.gateway();
-        gateway["spec"]["infrastructure"] = json!({ "parametersRef": { "group": "postern.dev", "kind": "PosternParameters", "name": "own" } });
+        let own = json!({ "group": "postern.dev", "kind": "PosternParameters", "name": "own" });
+        gateway["spec"]["infrastructure"] = json!({ "parametersRef": own });
         gateway
     }
 
@@ -155,8 +156,8 @@ impl Team {
         Ok(())
     }
 
-    /// Checks that the condition Accepted, in the entry of an object's status at `pointer`, comes to begin with `expected` when it
-    /// is written as `STATUS/REASON`. The operator has then seen the object.
+    /// Checks that the condition Accepted, in the entry of an object's status at `pointer`, comes to begin with `expected` when
+    /// it is written as `STATUS/REASON`. The operator has then seen the object.
     pub async fn check_accepted(
         &self,
         report: &mut Report,
