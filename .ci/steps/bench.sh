@@ -15,7 +15,7 @@ large-fleet() {
   time_changes --routes 10 --changes 20 --gateways 1 --fleet 500 --fleet-routes 20000 --fleet-policies 2000 --max-operator 384
 }
 
-# Times the edits of a GatewayClass's policy for 500 Gateways in 500 namespaces. Uninstalling would wait minutes for their deletion.
+# Times the edits of a GatewayClass's policy for 500 Gateways in 500 namespaces. Uninstalling would wait for their deletion.
 class-edits() { timed '^FAILED +the slowest edit ' on_node class-edits e2e/run --keep 'teams --fleet 500'; }
 
 # time_changes OPTION..: runs the suite `latency`.
