@@ -22,14 +22,14 @@
 {{- end -}}
 {{- end -}}
 
-{{/* People type these names, so they are short. A second installation has another controllerName, and perhaps the same full name. */}}
+{{/* People type these names, so they are short. A second installation may have the same full name, but not controllerName. */}}
 {{- define "postern.teamRolePrefix" -}}
 {{- if ne .Values.controllerName "postern.dev/gateway-controller" -}}{{ .Release.Namespace }}:{{- end -}}
 {{- include "postern.fullname" . -}}
 {{- end -}}
 
-{{/* Not empty if the chart creates the parameters of its class. Even empty ones are of use, since policies for the class count only
-in their namespace. But a class is not accepted if the operator cannot read its parameters. */}}
+{{/* Not empty if the chart creates the parameters of its class. Even empty ones are of use, since policies for the class count
+only in their namespace. But a class is not accepted if the operator cannot read its parameters. */}}
 {{- define "postern.hasClassParameters" -}}
 {{- $isWatched := or (not .Values.watchNamespaces) (has .Release.Namespace .Values.watchNamespaces) -}}
 {{- $isPossible := and $isWatched (.Capabilities.APIVersions.Has "postern.dev/v1alpha1/PosternParameters") -}}
