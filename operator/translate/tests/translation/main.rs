@@ -8,6 +8,7 @@ mod api;
 mod attachment;
 mod challenges;
 mod chart;
+mod classes;
 mod crds;
 mod foreign_guards;
 mod golden;

@@ -3,6 +3,7 @@
 mod alike;
 mod built_in;
 mod changes;
+mod classes;
 mod cleartext;
 mod defaults;
 mod drop_in;

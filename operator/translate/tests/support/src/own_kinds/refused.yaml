@@ -51,7 +51,33 @@ AccessPolicy:
    {external: {backendRef: {name: a, port: 80}, forwardAuth: {path: /, authRequest: {}, signIn: {url: /a, redirectParameter: b}}}}]
 - [spec.external.forwardAuth.authRequest.method, unsupported value,
    {external: {backendRef: {name: a, port: 80}, forwardAuth: {path: /, authRequest: {method: CONNECT}}}}]
+# Policies for a GatewayClass
+- [spec, must have addresses, {targetRefs: &class [&one {group: gateway.networking.k8s.io, kind: GatewayClass, name: a}]}]
+- [spec.targetRefs, only GatewayClasses, {targetRefs: &mixed [*one, {group: gateway.networking.k8s.io, kind: Gateway, name: a}], csrf: {}}]
+- [spec.targetRefs, only GatewayClasses, {targetRefs: *class, targetSelectors: [{kind: Gateway}], csrf: {}}]
+- [spec.targetRefs, without sectionName,
+   {targetRefs: [{group: gateway.networking.k8s.io, kind: GatewayClass, name: a, sectionName: b}], csrf: {}}]
+- [spec.targetRefs, at most 16,
+   {targetRefs: [*one, *one, *one, *one, *one, *one, *one, *one, *one, *one, *one, *one, *one, *one, *one, *one, *one], csrf: {}}]
+- ["spec.targetSelectors[0]", a target must be a Gateway, {targetSelectors: [{kind: GatewayClass}], csrf: {}}]
+- ["spec.targetRefs[0].exemptNamespaces", needs the kind GatewayClass,
+   {targetRefs: &exempting [{group: gateway.networking.k8s.io, kind: Gateway, name: a, exemptNamespaces: {matchLabels: {a: b}}}]}]
+- ["spec.targetRefs[0].exemptNamespaces", at least one label,
+   {targetRefs: [{group: gateway.networking.k8s.io, kind: GatewayClass, name: a, exemptNamespaces: {matchLabels: {}}}], csrf: {}}]
+- [spec.replaceable, cannot be replaceable, {targetRefs: *class, csrf: {}, replaceable: true}]
+- [spec.authentication, sessions of another,
+   {targetRefs: *class, authentication: {anyOf: [{oidc: {issuer: "https://a.test", clientID: a, session: {cookieDomain: a.test}}}]}}]
+- [spec.authentication, sessions of another,
+   {targetRefs: *class, authentication: {anyOf: [{oidc: {issuer: "https://a.test", clientID: a, session: {secretRef: {name: a}}}}]}}]
+- [spec.authentication, needs secretRef, {targetRefs: *class, authentication: {anyOf: [{clientCertificate: {}}]}}]
+- [spec.addresses.allow, must have networks, {targetRefs: *class, addresses: {allow: [10.0.0.0/8, 10.0.0.0/33]}}]
+- [spec.addresses.allow, must have networks, {targetRefs: *class, addresses: {allow: [10.0.0/8]}}]
+- [spec.addresses.deny, must have networks, {targetRefs: *class, addresses: {deny: [192.0.2.256]}}]
+- [spec.trustedAddresses, must have networks, {targetRefs: *class, csrf: {}, trustedAddresses: [office]}]
 RateLimitPolicy:
+- ["spec.targetRefs[0]", a target must be a GatewayClass,
+   {targetRefs: [{group: "", kind: Service, name: a}], limits: [{name: a, concurrent: 1}]}]
+- [spec.targetRefs, only GatewayClasses, {targetRefs: *mixed, limits: [{name: a, concurrent: 1}]}]
 - [spec.statusCode, at least 400, {statusCode: 200, limits: [{name: a, concurrent: 1}]}]
 - [spec, at least one entry, {targetRefs: [], limits: [{name: a, concurrent: 1}]}]
 - ["spec.targetSelectors[0]", a target must be a Gateway, {targetSelectors: [{kind: TCPRoute}], limits: [{name: a, concurrent: 1}]}]
@@ -67,6 +93,8 @@ RateLimitPolicy:
 - ["spec.limits[0].cost", unknown field, {limits: [{name: a, concurrent: 1, cost: 2}]}]
 - [spec.scope, unsupported value, {scope: Cluster, limits: [{name: a, concurrent: 1}]}]
 TrafficPolicy:
+- [spec.targetRefs, only GatewayClasses, {targetRefs: *mixed}]
+- ["spec.targetRefs[0].exemptNamespaces", needs the kind GatewayClass, {targetRefs: *exempting}]
 - ["spec.responseHeaders.computed[0]", exactly one of from and value, {responseHeaders: {computed: [{name: a, from: url.path, value: b}]}}]
 - ["spec.errorResponses[0].statusCode", together with backendRef.useStatus,
    {errorResponses: [{statuses: [404], statusCode: 200, backendRef: {name: a, port: 80, useStatus: true}}]}]

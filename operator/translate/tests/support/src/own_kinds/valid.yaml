@@ -355,3 +355,33 @@ spec:
     tls: {verify: true, hostname: app.test, secretRef: {name: values, namespace: shop}}
     useClusterIP: true
     sessionPersistence: false
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata: {name: company, namespace: platform}
+spec:
+  targetRefs:
+  - {group: gateway.networking.k8s.io, kind: GatewayClass, name: internal, exemptNamespaces: {matchLabels: {example.com/open: "yes"}}}
+  - {group: gateway.networking.k8s.io, kind: GatewayClass, name: public}
+  replaceable: false
+  addresses: {allow: [10.0.0.0/8, 0.0.0.0/0, 255.255.255.255/32, "2001:db8::/32"], deny: [192.0.2.7]}
+  trustedAddresses: [198.51.100.0/24]
+  authentication:
+    anyOf:
+    - oidc: {issuer: "https://login.test", clientID: company, session: {refresh: false}}
+    - clientCertificate: {secretRef: {name: authority}}
+---
+apiVersion: postern.dev/v1alpha1
+kind: RateLimitPolicy
+metadata: {name: company, namespace: platform}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: GatewayClass, name: internal, exemptNamespaces: {matchLabels: {a: b}}}]
+  limits: [{name: all, concurrent: 1000}]
+---
+apiVersion: postern.dev/v1alpha1
+kind: TrafficPolicy
+metadata: {name: company, namespace: platform}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: GatewayClass, name: internal, exemptNamespaces: {matchLabels: {a: b}}}]
+  enforce: [responseHeaders]
+  responseHeaders: {set: [{name: Strict-Transport-Security, value: max-age=31536000}]}
