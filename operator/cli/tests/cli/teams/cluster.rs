@@ -70,3 +70,31 @@ fn lint_fails_for_a_missing_service_only_if_the_team_can_read_services() {
     );
     assert!(!text.contains("`shop/cart` does not exist"), "{text}");
 }
+
+#[test]
+fn team_is_told_of_a_policy_of_the_class_that_it_cannot_read() {
+    const WARNING: &str =
+        "AccessPolicy platform/company of the GatewayClass also covers Gateway shop/web, and cannot be read";
+    let objects = std::fs::read_to_string("tests/cli/teams/class_cluster.yaml").expect("the fixture");
+    let says = |permits: fn(&str) -> bool, line: &str, input: &str| {
+        let cluster = Cluster::start("teams-class", &objects, permits);
+        transcript(
+            line,
+            &run(&format!("{line} --cluster --kubeconfig {}", cluster.kubeconfig.display()), input),
+        )
+    };
+    let proof = "[{every: {class: internal}, expect: {protection: login}}]";
+    for (line, input, of_admin) in [
+        ("route http://shop.test/", "", "401"),
+        ("policy", "", "platform/company"),
+        ("status", "", "shop/web"),
+        ("test -", proof, "proven"),
+    ] {
+        let text = says(|path| path.contains("/namespaces/shop/"), line, input);
+        assert!(text.contains(WARNING) && !text.contains("proven"), "{text}");
+        let text = says(|_| true, line, input);
+        assert!(text.contains(of_admin) && !text.contains("cannot be read"), "{text}");
+    }
+    let text = says(|path| path.contains("/namespaces/shop/"), "status gateway/web -o json", "");
+    assert!(text.contains("AccessPolicy `platform/company` applies"), "{text}");
+}

@@ -1,5 +1,6 @@
 //! Verdicts about what a client can really do, and the commands as a team on a shared Gateway uses them.
 
+mod class_traffic;
 mod cluster;
 mod messages;
 
@@ -9,19 +10,21 @@ use postern_support::run::postern;
 use postern_support::transcript::{finish, transcript, words};
 use serde_json::{Value, json};
 
-/// Returns the manifests of objects that have `name`, `namespace` and `annotations` in place of their metadata. Of two with the same
-/// kind and name, the last one counts.
+/// Returns the manifests of objects that have `name`, `namespace`, `annotations` and `labels` in place of their metadata. Of two with
+/// the same kind and name, the last one counts.
 fn manifests<'o>(objects: impl IntoIterator<Item = &'o Value>) -> String {
     let mut all = Vec::<Value>::new();
     for mut object in objects.into_iter().cloned() {
         let mut take = |field: &str| object.as_object_mut().expect("an object").remove(field);
         let mut metadata =
             json!({ "name": take("name"), "namespace": take("namespace").unwrap_or("shop".into()) });
-        if let Some(annotations) = take("annotations") {
-            metadata["annotations"] = annotations;
+        for field in ["annotations", "labels"] {
+            if let Some(entries) = take(field) {
+                metadata[field] = entries;
+            }
         }
         object["apiVersion"] = match object["kind"].as_str().expect("a kind") {
-            "ConfigMap" | "Secret" | "Service" => "v1",
+            "ConfigMap" | "Namespace" | "Secret" | "Service" => "v1",
             "Deployment" => "apps/v1",
             "Ingress" => "networking.k8s.io/v1",
             kind if kind.ends_with("Policy") || ["HTTPFilter", "PosternParameters"].contains(&kind) => {
@@ -87,4 +90,9 @@ fn replay_decides_requests_behind_checks() {
 #[test]
 fn commands_explain_the_routes_of_a_team() {
     run_cases("explanations");
+}
+
+#[test]
+fn commands_know_the_policies_of_a_class() {
+    run_cases("classes");
 }

@@ -134,3 +134,10 @@ fn page_of_serve_explains_a_url_with_the_bound_port() {
     let answers = page.ask("route", &json!({ "url": format!("{origin}/carte") }));
     assert_eq!(answers["now"]["explained"]["location"], format!("{origin}/menu"), "{answers}");
 }
+
+#[test]
+fn details_of_a_rule_have_the_policies_of_its_class() {
+    let page = Page::start("-f ../cli/teams/class_cluster.yaml");
+    let details = page.ask("details", &rules(&page.get("topology"))[0]);
+    assert!(details["policy"]["access"].to_string().contains("platform/company"), "{details}");
+}

@@ -9,9 +9,14 @@ const TCP: &str = "protocol: TCP";
 const FILTERED: &str = "protocol: HTTP, filters: {requests: [{type: ExternalAuth, externalAuth: \
     {protocol: HTTP, backendRef: {name: judge, port: 80}, http: {}}}]}";
 
+/// Returns whether traffic to a port of `red` can reach a route. A refused HTTP or TLS listener stays, to keep its hostname.
 fn serves(world: &World, port: u16) -> bool {
-    let mut listeners = world.config("red").listeners.values();
-    listeners.any(|it| it.port.number == port && it.protocol != Protocol::Reserved)
+    let config = world.config("red");
+    let has_route =
+        |name: &String| config.routes.values().flat_map(|it| &it.attachments).any(|it| it.listener == *name);
+    config.listeners.iter().filter(|(_, it)| it.port.number == port).any(|(name, it)| {
+        has_route(name) || matches!(it.protocol, Protocol::Tcp | Protocol::Udp | Protocol::TlsPassthrough)
+    })
 }
 
 #[test]
@@ -32,6 +37,10 @@ fn listener_is_refused_if_an_enforced_guard_cannot_run_on_it() {
         world.listen("red", "internal", &format!("WEB, {{name: own, port: 81, {listener}}}"));
         let added = format!("parentRef: {{name: web}}, listeners: [{{name: added, port: 82, {listener}}}]");
         world.put("ListenerSet red/more", &added);
+        world.put(
+            "HTTPRoute red/app",
+            "parentRefs: [{name: web}, {kind: ListenerSet, name: more}], rules: [{}]",
+        );
         for (mode, verb) in [("Audit", "would be"), ("Enforce", "is"), ("Audit", "would be")] {
             world.put(policy, &format!("{spec}, mode: {mode}"));
             let (is_served, status) = (mode == "Audit" || refusal.is_none(), world.status(policy));

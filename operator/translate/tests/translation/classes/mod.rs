@@ -4,6 +4,8 @@ mod guards;
 mod levels;
 mod parameters;
 
+use std::collections::BTreeSet;
+
 use postern_config::{Config, ObjectKey};
 use postern_translate::api::Condition;
 use postern_translate::kinds::Kind;
@@ -118,7 +120,8 @@ impl World {
     /// Returns the AccessPolicies of the listener `http`, from the highest level to the lowest.
     fn guards(&self, team: &str) -> String {
         let levels = self.config(team).listeners["http"].guards.levels.iter();
-        Vec::from_iter(levels.map(|level| level.join(" "))).join(" > ")
+        let sorted = levels.map(|level| Vec::from_iter(BTreeSet::from_iter(level.iter().cloned())).join(" "));
+        Vec::from_iter(sorted).join(" > ")
     }
 
     /// Returns the conditions of a policy, which must have one ancestor.
