@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::Relaxed;
 
 use postern_config::{ObjectKey, RouteName};
-use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
+use postern_translate::api::{DescendantSpec, Object};
+use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet, Objects};
 use postern_translate::relations::Relations;
 use serde_json::Value;
 
@@ -117,6 +118,11 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
     let (old, new) = (served.get(*kind, key), next.get(*kind, key));
     let mut subjects = [targets(served, name), targets(next, name)].concat();
     let is_policy = !subjects.is_empty();
+    let is_at_home = homes(view).any(|home| home.namespace == key.namespace);
+    let is_for_class = is_at_home && subjects.iter().any(|it| it.0 == Kind::GatewayClass);
+    // The labels of a Namespace can exempt its Gateways from the policies of their class.
+    subjects
+        .extend((*kind == Kind::Namespace && has_exemptions(view)).then(|| any_in(&own.with(Kind::Gateway))));
     match new.as_ref().or(old.as_ref()) {
         Some(AnyObject::EndpointSlice(slice)) => subjects.extend(backends_of(slice)),
         Some(AnyObject::ReferenceGrant(_) | AnyObject::IngressClass(_)) => subjects.push(any_in(&own)),
@@ -128,16 +134,21 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
     all.extend(
         subjects.iter().filter(|_| old.is_some()).flat_map(|it| view.latest_index.referrers(it)).cloned(),
     );
+    // Gateways get the Secrets of their class's policies only with a grant, so those policies and grants wait for each other.
+    all.extend(is_for_class.then(|| own.with(Kind::ReferenceGrant)));
+    all.extend(guards(&own.with(Kind::Parameters)).filter(|_| is_at_home && *kind == Kind::ReferenceGrant));
     // A Gateway whose class arrives after it waits only for that class, so even an unused class has to wait for its policies.
     let is_class = *kind == Kind::GatewayClass && !references(next, name).is_empty();
     if all.is_empty() && !is_policy && !is_class && !kind.is_route() && !PARENT_KINDS.contains(kind) {
         return BTreeMap::new();
     }
-    // Classes and ListenerSets only pass a reference on, so add the objects that refer to them as well.
+    // Classes and ListenerSets only pass a reference on, so add the objects that refer to them as well. Gateways pass the
+    // policies of their class on to their routes.
     let is_data = kind.is_content() || *kind == Kind::EndpointSlice;
     close(&mut all, |it| {
         let is_link = matches!(it.kind, Kind::GatewayClass | Kind::IngressClass)
-            || it.kind == Kind::ListenerSet && !is_data;
+            || it.kind == Kind::ListenerSet && !is_data
+            || it.kind == Kind::Gateway && is_for_class;
         view.index.referrers(&any_in(it)).take_while(|_| is_link).cloned().collect()
     });
     // Listeners admit routes by the labels of their namespaces, so the Namespaces have to be current too.
@@ -182,12 +193,15 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
         view.index.targets(from).filter(is_followed).chain(siblings).cloned().collect()
     });
     let aliased = resolved.iter().flat_map(|it| view.index.targets(it));
-    let classes = Collection::of_cluster(Kind::GatewayClass);
-    let has_gateway = all.iter().chain([&own]).any(|it| it.kind == Kind::Gateway);
-    let of_classes =
-        view.latest_index.targets(&classes).filter(|it| has_gateway && it.kind == Kind::Parameters);
+    let gateways = all.iter().chain([&own]).filter(|it| it.kind == Kind::Gateway && !is_data);
+    let labeled = Vec::from_iter(gateways.map(|it| it.with(Kind::Namespace)));
+    let has_gateway = !labeled.is_empty();
+    let of_classes = homes(view).filter(|_| has_gateway);
     let of_all = all.iter().chain(&resolved).chain(aliased).chain(of_classes).chain([&own]).flat_map(guards);
     all.extend(Vec::from_iter(of_all.filter(|guard| if is_policy { guard.kind == *kind } else { !is_data })));
+    if has_gateway && has_exemptions(view) {
+        all.extend(labeled);
+    }
     // A ReferenceGrant exposes the backends of its namespace, so the policies for those backends have to be current.
     all.extend(guards(&own.with(Kind::Service)).filter(|_| *kind == Kind::ReferenceGrant && new.is_some()));
     let peers = PEERS.into_iter().filter(|peers| old.is_some() && peers.contains(kind)).flatten();
@@ -220,6 +234,28 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
         });
     }
     resolved.into_iter().map(|it| (it, false)).chain(all.into_iter().map(|it| (it, true))).collect()
+}
+
+/// Returns the collections of the classes' parameters. Only policies in their namespaces count for a class.
+fn homes(view: &View) -> impl Iterator<Item = &Collection> {
+    static CLASSES: Collection = Collection::of_cluster(Kind::GatewayClass);
+    view.latest_index.targets(&CLASSES).filter(|it| it.kind == Kind::Parameters)
+}
+
+/// Returns whether a policy for a class exempts namespaces by their labels, in the version in force or in the latest one.
+fn has_exemptions(view: &View) -> bool {
+    fn exempts<S: DescendantSpec>(policies: &Objects<Object<S>>, home: &Collection) -> bool {
+        let rest = policies.range(ObjectKey::new(&home.namespace, "")..);
+        rest.take_while(|(key, _)| key.namespace == home.namespace)
+            .any(|(_, policy)| policy.spec.target_refs().iter().any(|it| it.exempt_namespaces.is_some()))
+    }
+    homes(view).any(|home| {
+        [&view.served.objects, &view.latest].iter().any(|it| {
+            exempts(&it.access_policies, home)
+                || exempts(&it.rate_limit_policies, home)
+                || exempts(&it.traffic_policies, home)
+        })
+    })
 }
 
 fn any_in(collection: &Collection) -> ObjectRef {
