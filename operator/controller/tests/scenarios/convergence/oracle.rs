@@ -44,17 +44,19 @@ pub fn differences(fresh: &Cluster, translation: &Translation, found: &Cluster) 
 }
 
 /// Returns a policy or a filter without the condition `Programmed` for the Gateways that are refused. It says what their pods have
-/// loaded, and those run only if the Gateway was accepted before.
+/// loaded, and those run only if the Gateway was accepted before. The entry for a class sums up its Gateways.
 fn without_reports_of_kept_pods(translation: &Translation, object: &Value) -> Value {
     let mut object = object.clone();
     for entry in object.pointer_mut("/status/ancestors").and_then(Value::as_array_mut).into_iter().flatten() {
         let [namespace, name] =
             ["namespace", "name"].map(|it| entry["ancestorRef"][it].as_str().unwrap_or_default());
         let plan = translation.plans.get(&ObjectKey::new(namespace, name));
-        if entry["ancestorRef"]["kind"] == "Gateway"
-            && plan.is_some_and(|plan| plan.workload.is_none())
-            && let Some(conditions) = entry["conditions"].as_array_mut()
-        {
+        let is_refused = match entry["ancestorRef"]["kind"].as_str() {
+            Some("Gateway") => plan.is_some_and(|plan| plan.workload.is_none()),
+            Some("GatewayClass") => translation.plans.values().any(|plan| plan.workload.is_none()),
+            _ => false,
+        };
+        if is_refused && let Some(conditions) = entry["conditions"].as_array_mut() {
             conditions.retain(|it| it["type"] != "Programmed");
         }
     }

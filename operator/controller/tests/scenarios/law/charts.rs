@@ -5,13 +5,14 @@ use std::collections::BTreeMap;
 use fastrand::Rng;
 
 use super::objects::{
-    INTERNAL, LIMITS, MEMBERS, Object, PARENT, backend_refs, certificate, class, extension, filter, gateway,
-    listeners, policy, route, rule, service, slice,
+    INTERNAL, LIMITS, MEMBERS, NO_OUTSIDERS, Object, PARENT, backend_refs, certificate, class, class_policy,
+    edge, extension, filter, gateway, listeners, policy, route, rule, service, slice,
 };
 use super::probes::STREAM_PORT;
 
 /// Changes that releases make more often than others, because only protected routes can be opened.
-const FREQUENT: [&[&str]; 2] = [&["admin", "guard"], &["has reports"]];
+const FREQUENT: [&[&str]; 5] =
+    [&["admin", "guard"], &["has reports"], &["has company"], &["is exempt"], &["company", "exemption"]];
 
 /// Renders the objects of one owner.
 pub struct Chart {
@@ -148,6 +149,40 @@ impl Chart {
             // A Gateway that changed its class would keep the names of its generated objects, which no single state determines.
             let inner = format!("{name}-inner{}", self.value("inner"));
             self.add(Object::with_spec("Gateway", "edge", &inner, &spec));
+        }
+        if self.has("class policies", 2) {
+            self.class_policies();
+        }
+    }
+
+    /// Adds policies for the class of the shared Gateway, and the labels that can exempt the Gateway's namespace.
+    fn class_policies(&mut self) {
+        let mut exempt = None;
+        if !self.has("no exemption", 4) {
+            // The namespace keeps the previous label, so that a release can rename the label without a refusal.
+            let number = self.value("exemption");
+            let labels = [number - 1, number].map(|it| format!("open{it}"));
+            let is_exempt = self.pick("is exempt", [false, true]);
+            self.add(if is_exempt {
+                edge(&labels.each_ref().map(String::as_str))
+            } else {
+                edge(&["closed"])
+            });
+            exempt = Some(format!("open{number}"));
+        }
+        if self.pick("has company", [true, true, false]) {
+            let name = self.name("company");
+            self.add(class_policy("AccessPolicy", &name, exempt.as_deref(), NO_OUTSIDERS));
+        }
+        // A limit would close the listener for streams.
+        if self.stream.is_none() && self.has("fairness", 3) && self.pick("has fairness", [true, true, false])
+        {
+            let name = self.name("fairness");
+            self.add(class_policy("RateLimitPolicy", &name, None, LIMITS));
+        }
+        if self.has("patience", 3) {
+            let name = self.name("patience");
+            self.add(class_policy("TrafficPolicy", &name, exempt.as_deref(), "timeouts: {request: 60s}"));
         }
     }
 

@@ -107,6 +107,11 @@ impl History {
             && (old.kind != new.kind || self.has_watched_namespaces && old.key.namespace != new.key.namespace)
     }
 
+    /// Returns the objects that exist before the first release.
+    pub fn objects(&self) -> &[Object] {
+        &self.objects
+    }
+
     /// Returns the writes of all releases.
     pub fn writes(&self) -> impl Iterator<Item = &Write> {
         self.scripts

@@ -62,6 +62,10 @@ enum Concern {
     Grant { from: String, to: String },
     /// Those that need an API key of a namespace.
     Keys(String),
+    /// Those that a new or edited guard of the class refuses.
+    Class,
+    /// Those that a guard of the class refuses once a namespace has other labels.
+    Labels,
 }
 
 pub struct Judge {
@@ -116,6 +120,16 @@ impl Judge {
         if !self.states.is_empty() {
             self.add_state();
         }
+        // An exemption is deliberate, so it has no time of grace.
+        let is_exemption = object.kind == Kind::Namespace || self.has_class_guard();
+        if let Some(state) = self.states.last_mut().filter(|_| is_exemption) {
+            state.unguarded.retain(|probe, _| probe.1 != Client::Outsider);
+        }
+    }
+
+    fn has_class_guard(&self) -> bool {
+        let mut policies = self.snapshot.objects.access_policies.values();
+        policies.any(|it| it.spec.target_refs.iter().any(|target| target.kind == Kind::GatewayClass))
     }
 
     fn note_concerns(&mut self, Object { kind, key, .. }: &Object, before: &Value, after: &Value) {
@@ -125,6 +139,7 @@ impl Judge {
             Kind::AccessPolicy | Kind::BackendPolicy | Kind::BackendTlsPolicy | Kind::RateLimitPolicy => {
                 for target in after["spec"]["targetRefs"].as_array().into_iter().flatten() {
                     self.concerns.insert(Concern::Object(ObjectKey::new(&namespace, text(&target["name"]))));
+                    self.concerns.extend((target["kind"] == "GatewayClass").then_some(Concern::Class));
                 }
                 // Selectors in these tests choose all routes that have labels.
                 if after["spec"]["targetSelectors"].is_array() {
@@ -134,6 +149,7 @@ impl Judge {
                     self.concerns.extend(selected.map(|route| Concern::Object(route.key.clone())));
                 }
             }
+            Kind::Namespace if key.name == gateway().namespace => _ = self.concerns.insert(Concern::Labels),
             Kind::ReferenceGrant if !before.is_null() => {
                 let from = text(&before["spec"]["from"][0]["namespace"]);
                 self.concerns.insert(Concern::Grant { from, to: namespace });
@@ -195,7 +211,11 @@ impl Judge {
         }
         for (probe, verdict) in self.served.clone().iter() {
             let Some(breach) = self.breach(*probe, verdict.outcome) else { continue };
-            if breach == Breach::Outage && waits && self.is_excused(*probe) {
+            // A deleted guard of the class lingers with its exemptions, so it refuses once a namespace loses its label.
+            let lingers = probe.1 == Client::Outsider
+                && self.concerns.contains(&Concern::Labels)
+                && new.access_policies.iter().any(|(name, it)| it.is_of_class && is_lingering(name));
+            if breach == Breach::Outage && (lingers || waits && self.is_excused(*probe)) {
                 self.excused.insert(*probe);
             } else {
                 let route = verdict.route.as_ref().map_or("none".into(), ToString::to_string);
@@ -257,6 +277,8 @@ impl Judge {
                 }
                 Concern::Grant { from, to } => *from == route.namespace && *to == backend.namespace,
                 Concern::Keys(namespace) => verdict.needs_key && *namespace == route.namespace,
+                Concern::Class => matches!(probe.1, Client::Outsider | Client::Flood),
+                Concern::Labels => false,
             })
         };
         self.unhealthy_until > self.converged

@@ -92,6 +92,34 @@ fn histories_write_and_delete_every_kind() {
     assert_eq!(Vec::from_iter(missing), [] as [Kind; 0], "add these kinds to the charts");
 }
 
+#[test]
+fn histories_change_the_policies_of_the_class_and_their_exemptions() {
+    let mut found = BTreeSet::new();
+    for (seed, history) in (0..3000).map(History::generate).enumerate() {
+        let exempts = history.objects().iter().any(|it| it.summary().contains("exemptNamespaces"));
+        for write in history.writes() {
+            let (object, verb) =
+                (write.object(), if matches!(write, Write::Put(_)) { "put" } else { "delete" });
+            let is_label = exempts && object.kind == Kind::Namespace && object.key.name == "edge";
+            if is_label || object.summary().contains("kind: GatewayClass") {
+                found.insert(format!("{verb} {}", object.kind));
+                found.extend((seed < 40).then(|| "one of the default seeds".to_owned()));
+            }
+        }
+    }
+    let expected = [
+        "delete AccessPolicy",
+        "delete RateLimitPolicy",
+        "delete TrafficPolicy",
+        "one of the default seeds",
+        "put AccessPolicy",
+        "put Namespace",
+        "put RateLimitPolicy",
+        "put TrafficPolicy",
+    ];
+    assert_eq!(Vec::from_iter(found), expected);
+}
+
 fn seeds() -> Range<u64> {
     let Ok(text) = env::var("LAW_SEEDS") else {
         return 0..postern_dataplane_support::test_size(40, 200);

@@ -12,6 +12,8 @@ use serde_json::Value;
 pub const PARENT: &str = "parentRefs: [{name: web, namespace: edge}]";
 /// The checks of an AccessPolicy that refuses strangers.
 pub const MEMBERS: &str = "addresses: {allow: [192.0.2.0/24]}";
+/// The checks of an AccessPolicy for the class, which refuses outsiders.
+pub const NO_OUTSIDERS: &str = "addresses: {deny: [198.51.100.0/24]}";
 /// The settings of a RateLimitPolicy.
 pub const LIMITS: &str = "limits: [{name: all, requests: 1, per: 1h}]";
 /// The annotation that makes a load balancer internal.
@@ -156,6 +158,21 @@ pub fn policy(kind: &str, name: &str, targets: &[&Object], settings: &str) -> Ob
         name,
         &format!("targetRefs: [{{{references}}}], {settings}"),
     )
+}
+
+/// Returns a policy for the class of the shared Gateway, whose parameters have to be in the namespace `system`. The policy
+/// exempts the namespaces with the label `exempt`.
+pub fn class_policy(kind: &str, name: &str, exempt: Option<&str>, settings: &str) -> Object {
+    let exemption = exempt.map(|label| format!(", exemptNamespaces: {{matchLabels: {{{label}: member}}}}"));
+    let target = "group: gateway.networking.k8s.io, kind: GatewayClass, name: postern";
+    let spec = format!("targetRefs: [{{{target}{}}}], {settings}", exemption.unwrap_or_default());
+    Object::with_spec(kind, "system", name, &spec)
+}
+
+/// Returns the namespace of the shared Gateway, with labels that a policy for its class can exempt.
+pub fn edge(labels: &[&str]) -> Object {
+    let labels = Vec::from_iter(labels.iter().map(|label| format!("{label}: member"))).join(", ");
+    Object::new("Namespace", "", "edge", "").with_metadata(&format!("labels: {{{labels}}}"))
 }
 
 /// Returns an HTTPFilter.

@@ -29,8 +29,15 @@ const URLS: [Url; 13] = [
     Url::new(80, "side.b.test", "/shop.Cart/Get"),
     Url::new(STREAM_PORT, "stream.test", ""),
 ];
-const CLIENTS: [Client; 6] =
-    [Client::Member, Client::Stranger, Client::Guest, Client::Banned, Client::Flood, Client::Cleartext];
+const CLIENTS: [Client; 7] = [
+    Client::Member,
+    Client::Stranger,
+    Client::Guest,
+    Client::Banned,
+    Client::Outsider,
+    Client::Flood,
+    Client::Cleartext,
+];
 
 /// Where a request goes.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
@@ -61,8 +68,10 @@ pub enum Client {
     Stranger,
     /// Has the API key `guest`, which may be revoked.
     Guest,
-    /// Is on every list of denied addresses.
+    /// Is on every list of denied addresses, except those for the class.
     Banned,
+    /// Is on the lists of denied addresses for the class.
+    Outsider,
     /// Exceeds every rate limit.
     Flood,
     /// Counts as admitted only if the request reaches its backend without TLS.
@@ -186,7 +195,12 @@ impl Matched<'_> {
 
     fn verdict(&self, client: Client) -> Verdict {
         let guards = self.config.guards(&self.listener.guards, self.guards);
-        let is_limited = self.config.route_limits.contains_key(self.route);
+        let is_limited = self.config.route_limits.contains_key(self.route)
+            || self
+                .config
+                .listener_limits
+                .values()
+                .any(|all| all.iter().any(|it| it.target.starts_with("GatewayClass/")));
         let outcome = if !guards.as_ref().is_ok_and(|all| all.iter().all(|it| it.policy.fault.is_none())) {
             Outcome::Refused("broken policy")
         } else if !guards
@@ -201,9 +215,16 @@ impl Matched<'_> {
             self.forward(client)
         };
         let ingress = self.route.key.ingress();
+        let listener_has = |is_of_class: bool| {
+            let mut names = self.listener.guards.levels.iter().flatten();
+            names.any(|name| {
+                self.config.access_policies.get(name).is_some_and(|it| it.is_of_class) == is_of_class
+            })
+        };
         let has_policy = match client {
             Client::Stranger | Client::Guest => !self.guards.is_empty() && ingress.is_none(),
-            Client::Banned => !self.listener.guards.is_empty(),
+            Client::Banned => listener_has(false),
+            Client::Outsider => listener_has(true),
             Client::Flood => is_limited,
             Client::Member | Client::Cleartext => false,
         };
@@ -258,7 +279,8 @@ impl Matched<'_> {
 fn admits(policy: &AccessPolicy, client: Client) -> bool {
     let is_blocked = policy.addresses.as_ref().is_some_and(|list| match client {
         Client::Stranger => list.allow.is_some(),
-        Client::Banned => !list.deny.is_empty(),
+        Client::Banned => !list.deny.is_empty() && !policy.is_of_class,
+        Client::Outsider => !list.deny.is_empty() && policy.is_of_class,
         _ => false,
     });
     let name = match client {

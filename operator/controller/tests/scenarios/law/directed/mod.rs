@@ -1,5 +1,6 @@
 //! Directed histories: changes that are safe in the order written, and what they may cost in time and lists.
 
+mod classes;
 mod early;
 mod lingering;
 
