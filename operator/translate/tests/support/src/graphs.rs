@@ -6,7 +6,7 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::{Value, json};
 
-use crate::{own_filters, pairs};
+use crate::{class_policies, own_filters, pairs};
 
 const GROUP: &str = "gateway.networking.k8s.io/v1";
 const NAMESPACES: &[&str] = &["a", "b"];
@@ -32,7 +32,10 @@ pub fn graph() -> impl Strategy<Value = Vec<Value>> {
         1 => telemetry_policy().boxed(),
     ];
     let policies = prop::collection::vec((select(NAMESPACES), policies), 0..6);
-    let classes = prop::collection::vec(class(), 0..3);
+    let platform = prop::option::weighted(0.4, class_policies::platform("postern", ["a", "b"]));
+    let classes = (platform, prop::collection::vec(class(), 0..3))
+        .prop_map(|(platform, classes)| [platform.unwrap_or_default(), classes].concat())
+        .boxed();
     let others = prop::collection::vec(prop_oneof![3 => other().boxed(), 1 => ingress().boxed()], 0..6);
     (
         gateways,

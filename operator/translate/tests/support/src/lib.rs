@@ -1,6 +1,7 @@
 //! Support for the tests of translation and of the controller: objects from YAML, random objects, and certificates.
 
 pub mod access_policies;
+pub mod class_policies;
 pub mod given;
 pub mod graphs;
 mod own_filters;

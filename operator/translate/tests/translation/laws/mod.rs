@@ -1,6 +1,7 @@
 //! Laws of translation: the order of objects changes nothing, neither does what was translated before, and a broken object
 //! changes no other one.
 
+mod classes;
 mod policies;
 mod quotas;
 mod referred;
@@ -64,7 +65,9 @@ proptest! {
             }
             snapshot.settings.infrastructure = (step & 8 == 0).then(Infrastructure::default);
             if step & 16 == 0 {
-                let running = ObservedGateway { has_workload: true, ..ObservedGateway::default() };
+                let guards = json!({ "class": ObjectKey::new("a", "postern") });
+                let record = (step & 1024 == 0).then(|| json!({ "guards": guards }).to_string());
+                let running = ObservedGateway { has_workload: true, record, ..ObservedGateway::default() };
                 let gateways = snapshot.objects.gateways.keys();
                 snapshot.observed = Observed::Known(gateways.map(|key| (key.clone(), running.clone())).collect());
             }

@@ -6,7 +6,9 @@ use postern_config::{Config, PolicyName, RouteName, TrafficField, TrafficPolicy,
 use postern_translate::kinds::Kind;
 use postern_translate::snapshot::{Hosts, Observed, ObservedGateway, Snapshot};
 use postern_translate::{LastGood, Translation, Translator, translate};
-use postern_translate_support::{access_policies, object, rate_limit_policies, traffic_policies};
+use postern_translate_support::{
+    access_policies, class_policies, object, rate_limit_policies, traffic_policies,
+};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use serde_json::{Value, json};
@@ -32,7 +34,7 @@ proptest! {
     #[test]
     fn single_changes_translate_to_what_their_result_does(
         first in world(),
-        steps in prop::collection::vec((any_object(), prop::bool::weighted(0.25), 0..12_u8), 40),
+        steps in prop::collection::vec((any_change(), prop::bool::weighted(0.25), 0..12_u8), 50),
     ) {
         let (mut translator, mut last_good, mut snapshot) = (Translator::default(), LastGood::default(), served(&first));
         snapshot.last_good = last_good.follow(&snapshot.objects);
@@ -85,7 +87,7 @@ proptest! {
         let (mut aged, mut renamed) = (Vec::new(), Vec::new());
         for mut object in objects {
             let mut name = object["metadata"]["name"].clone();
-            if kind(&object) == "TrafficPolicy" {
+            if kind(&object) == "TrafficPolicy" && key(&object).name.starts_with('p') {
                 let number: usize = key(&object).name[1..].parse().expect("a number");
                 object["metadata"]["creationTimestamp"] = format!("2026-01-0{}T00:00:00Z", number + 1).into();
                 name = format!("p{}", order[number]).into();
@@ -208,7 +210,19 @@ fn mistakes() -> impl Strategy<Value = Value> {
 }
 
 fn world() -> impl Strategy<Value = Vec<Value>> {
-    prop::collection::vec(any_object(), 30).prop_map(|objects| [rivals::contested(), objects].concat())
+    (prop::option::of(platform()), prop::collection::vec(any_object(), 30))
+        .prop_map(|(platform, objects)| [rivals::contested(), platform.unwrap_or_default(), objects].concat())
+}
+
+/// Returns the class of the Gateways, with its policies.
+fn platform() -> impl Strategy<Value = Vec<Value>> {
+    class_policies::platform("open", ["left", "right"])
+}
+
+fn any_change() -> impl Strategy<Value = Value> {
+    let of_platform =
+        (platform(), any::<Index>()).prop_map(|(all, index)| all[index.index(all.len())].clone());
+    prop_oneof![4 => any_object().boxed(), 1 => of_platform.boxed()]
 }
 
 /// Returns an object for the Gateway of [`rivals::contested`]. Many have the same name.
