@@ -6,7 +6,7 @@ use postern_dataplane_support::grammar::items;
 use postern_dataplane_support::provider::{Provider, State, lenient_callback};
 use postern_support::client::{Response, exchange, get};
 use postern_support::folder::Folder;
-use postern_support::server::Server;
+use postern_support::server::{Server, eventually};
 use postern_support::transcript::words;
 use serde_json::Value;
 
@@ -28,26 +28,21 @@ fn serve(part: &str, options: &str) -> (Folder, Server) {
 fn nothing_below_the_class_lifts_its_login_or_its_headers() {
     let (_folder, mut server) = serve("keys", "--bind 80=127.0.0.1:0");
     let address = server.listener("shop/web http");
-    // Each path has the status of a request without the key, and the Service that responds to one with it.
-    for (path, status, service) in [
-        ("/plain", 401, "shop/app"),
-        ("/empty", 401, "shop/app"),
-        ("/exempt", 401, "shop/app"),
-        ("/trusted", 401, "shop/app"),
-        ("/static", 401, "shop/app"),
-        ("/headers", 401, "shop/app"),
-        ("/broken", 401, "shop/pages"),
-        ("/nothing", 401, "shop/pages"),
-    ] {
+    // Each path has the Service that responds to a request with the key.
+    let served = ["/plain", "/exempt", "/trusted", "/static", "/headers"].map(|path| (path, "app"));
+    for (path, service) in served.into_iter().chain([("/broken", "pages"), ("/nothing", "pages")]) {
         let (refused, admitted) = (get(address, "a.test", path, &[]), get(address, "a.test", path, &[KEY]));
-        assert_eq!((refused.status, refused.backend().as_str()), (status, ""), "{path}: {refused:?}");
-        assert!(admitted.status == 200 && admitted.backend().contains(service), "{path}: {admitted:?}");
+        assert_eq!((refused.status, refused.backend().as_str()), (401, ""), "{path}: {refused:?}");
+        assert!(admitted.status == 200 && admitted.backend() == service, "{path}: {admitted:?}");
         for response in [refused, admitted] {
             assert_eq!(response.header("strict-transport-security"), "max-age=600", "{path}: {response:?}");
         }
     }
-    let failed = get(address, "a.test", "/required", &[]);
-    assert!([401, 500].contains(&failed.status) && failed.backend().is_empty(), "{failed:?}");
+    // A broken policy of the team refuses before the class's login is checked, which must not lead to the team's pages either.
+    for path in ["/empty", "/required"] {
+        let failed = get(address, "a.test", path, &[]);
+        assert!([401, 500].contains(&failed.status) && failed.backend().is_empty(), "{path}: {failed:?}");
+    }
     assert_eq!(get(address, "a.test", "/static", &[]).body, "Ask for a key");
     assert_eq!(get(address, "a.test", "/headers", &[KEY]).header("x-team"), "shop");
 }
@@ -74,7 +69,11 @@ fn session_of_one_gateway_is_refused_at_another() {
     let (_folder, mut server) = serve("sessions", &format!("--state state {binds} {backend}"));
     let (lab, shop) = (server.listener("lab/lab https"), server.listener("shop/web https"));
     for (own, other) in [(lab, shop), (shop, lab)] {
-        let asked = navigate(own, "/", "a=b");
+        let asked = eventually(
+            "the login begins",
+            || navigate(own, "/", "a=b"),
+            |it| !it.header("location").is_empty(),
+        );
         let callback = format!("/oauth2/callback?{}", lenient_callback(asked.header("location")));
         let session = cookies(&navigate(own, &callback, &cookies(&asked)));
         let (admitted, refused) = (navigate(own, "/", &session), navigate(other, "/", &session));

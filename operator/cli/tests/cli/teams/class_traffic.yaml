@@ -56,7 +56,11 @@ keys:
     spec: {targetRefs: [{<<: *rule, sectionName: exempt}], exempt: [{path: {value: /}}], addresses: {allow: []}}
   - kind: AccessPolicy
     name: trusted
-    spec: {targetRefs: [{<<: *rule, sectionName: trusted}], trustedAddresses: [127.0.0.0/8], authorization: {allow: []}}
+    spec:
+      targetRefs: [{<<: *rule, sectionName: trusted}]
+      trustedAddresses: [127.0.0.0/8]
+      authentication: {anyOf: [{apiKey: {secretRefs: [{name: own}]}}]}
+  - {kind: Secret, name: own, stringData: {bob: another-key-for-tests-with-32-bytes}}
   - kind: TrafficPolicy
     name: pages
     spec:

@@ -1,5 +1,6 @@
 own:
   - &prove test -f old.yaml -
+  - &lint lint -f old.yaml
   - &diff diff old.yaml new.yaml --markdown
   - &replay replay - -f new.yaml --against old.yaml --assume-secrets
   - &class
@@ -24,6 +25,7 @@ own:
     spec: {targetRefs: [*target], enforce: [requestBody], requestBody: {max: 1Mi}}
   - &uploads {kind: TrafficPolicy, name: uploads, spec: {targetRefs: *onAdmin, requestBody: {max: 9Mi}}}
   - &lab {kind: Gateway, name: lab, namespace: lab, spec: {gatewayClassName: postern, listeners: [*http]}}
+  - &publicLab {<<: *lab, spec: {gatewayClassName: public, listeners: [*http]}}
   - &demo {kind: HTTPRoute, name: demo, namespace: lab, spec: {parentRefs: [{name: lab}], rules: [{backendRefs: [{name: demo, port: 80}]}]}}
   - &demoService {kind: Service, name: demo, namespace: lab, spec: {ports: [{port: 80}]}}
   - &closedLab {kind: Namespace, name: lab, namespace: "", spec: {}}
@@ -62,11 +64,16 @@ cases:
     run: status -f old.yaml
     code: 1
     prints: [NotAllowed, "move the policy to namespace `platform`"]
-  - {name: lint, objects: [*class, *all, *company], run: lint -f old.yaml, code: 0, omits: [GatewayClass]}
-  - {name: lint of a policy that does not count, objects: [*class, *all, *stray], run: lint -f old.yaml, code: 1, prints: [no effect]}
+  - name: lint
+    objects: [*class, *all, {<<: *company, spec: {targetRefs: [*target], addresses: *office}}]
+    run: *lint
+    code: 0
+    prints: [nothing found]
+  - {name: lint of a login, objects: [*class, *all, *company], run: *lint, code: 1, prints: [in cleartext to listener shop/web/http]}
+  - {name: lint of a policy that does not count, objects: [*class, *all, *stray], run: *lint, code: 1, prints: [no effect]}
   - name: lint of a mistyped class
     objects: [*class, *all, {<<: *company, spec: {targetRefs: [{<<: *target, name: postrn}], authentication: *token}}]
-    run: lint -f old.yaml
+    run: *lint
     code: 1
     prints: ["GatewayClass `postrn`"]
 
@@ -97,7 +104,7 @@ cases:
     code: 1
     prints: [Protection may be lost, lab/lab, "login required -> open"]
   - name: deleted policy in files that have the routes, but not their Gateway
-    objects: [*class, *all, *company, {kind: Gateway, name: web}]
+    objects: [*class, *other, *all, *company, *publicLab, *demo, *demoService, {kind: Gateway, name: web}]
     edits: [*deleted]
     run: *diff
     code: 3
@@ -125,8 +132,7 @@ cases:
     code: 1
     prints: [at Gateway lab/lab, curl]
   - name: open Gateway of another class
-    objects: &twoClasses
-      [*class, *other, *all, *company, {<<: *lab, spec: {gatewayClassName: public, listeners: [*http]}}, *demo, *demoService]
+    objects: &twoClasses [*class, *other, *all, *company, *publicLab, *demo, *demoService]
     run: *prove
     input: *everyLogin
     code: 0

@@ -73,7 +73,8 @@ AccessPolicy:
 - [spec.addresses.allow, must have networks, {targetRefs: *class, addresses: {allow: [10.0.0.0/8, 10.0.0.0/33]}}]
 - [spec.addresses.allow, must have networks, {targetRefs: *class, addresses: {allow: [10.0.0/8]}}]
 - [spec.addresses.deny, must have networks, {targetRefs: *class, addresses: {deny: [192.0.2.256]}}]
-- [spec.trustedAddresses, must have networks, {targetRefs: *class, csrf: {}, trustedAddresses: [office]}]
+- [spec.trustedAddresses, must have networks,
+   {targetRefs: *class, authentication: {anyOf: [{basic: {secretRef: {name: a}}}]}, trustedAddresses: [office]}]
 RateLimitPolicy:
 - ["spec.targetRefs[0]", a target must be a GatewayClass,
    {targetRefs: [{group: "", kind: Service, name: a}], limits: [{name: a, concurrent: 1}]}]
