@@ -26,7 +26,9 @@ keys:
   - kind: ReferenceGrant
     name: shop
     namespace: platform
-    spec: {from: [{group: gateway.networking.k8s.io, kind: Gateway, namespace: shop}], to: [{group: "", kind: Secret, name: keys}]}
+    spec:
+      from: [{group: gateway.networking.k8s.io, kind: Gateway, namespace: shop}]
+      to: [{group: "", kind: Secret, name: keys}]
   - {kind: Gateway, name: web, spec: {gatewayClassName: postern, listeners: [{name: http, port: 80, protocol: HTTP}]}}
   - {kind: Service, name: pages, spec: {ports: [{port: 80}]}}
   - kind: HTTPRoute
@@ -50,7 +52,8 @@ keys:
             - type: ResponseHeaderModifier
               responseHeaderModifier: {remove: [Strict-Transport-Security], set: [{name: X-Team, value: shop}]}
           backendRefs: *app
-  - {kind: AccessPolicy, name: empty, spec: {targetRefs: [&rule {group: gateway.networking.k8s.io, kind: HTTPRoute, name: app, sectionName: empty}]}}
+  - {kind: AccessPolicy, name: empty,
+     spec: {targetRefs: [&rule {group: gateway.networking.k8s.io, kind: HTTPRoute, name: app, sectionName: empty}]}}
   - kind: AccessPolicy
     name: exempt
     spec: {targetRefs: [{<<: *rule, sectionName: exempt}], exempt: [{path: {value: /}}], addresses: {allow: []}}
@@ -80,12 +83,15 @@ sessions:
     namespace: platform
     spec:
       targetRefs: *class
-      authentication: {anyOf: [{oidc: {issuer: "https://login.invalid", clientID: shop, provider: {backendRef: {name: provider, port: 80}}}}]}
+      authentication: {anyOf: [{oidc: {issuer: "https://login.invalid", clientID: shop,
+        provider: {backendRef: {name: provider, port: 80}}}}]}
   - {kind: Service, name: provider, namespace: platform, spec: {ports: [{port: 80}]}}
   - kind: Gateway
     name: web
-    spec: &https {gatewayClassName: postern, listeners: [{name: https, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}]}
+    spec: &https {gatewayClassName: postern,
+      listeners: [{name: https, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}]}
   - {kind: HTTPRoute, name: app, spec: {parentRefs: [{name: web}], rules: [{backendRefs: *app}]}}
   - {kind: Gateway, name: lab, namespace: lab, spec: *https}
-  - {kind: HTTPRoute, name: demo, namespace: lab, spec: {parentRefs: [{name: lab}], rules: [{backendRefs: [{name: demo, port: 80}]}]}}
+  - {kind: HTTPRoute, name: demo, namespace: lab,
+     spec: {parentRefs: [{name: lab}], rules: [{backendRefs: [{name: demo, port: 80}]}]}}
   - {kind: Service, name: demo, namespace: lab, spec: {ports: [{port: 80}]}}

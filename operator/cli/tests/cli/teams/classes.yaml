@@ -26,7 +26,8 @@ own:
   - &uploads {kind: TrafficPolicy, name: uploads, spec: {targetRefs: *onAdmin, requestBody: {max: 9Mi}}}
   - &lab {kind: Gateway, name: lab, namespace: lab, spec: {gatewayClassName: postern, listeners: [*http]}}
   - &publicLab {<<: *lab, spec: {gatewayClassName: public, listeners: [*http]}}
-  - &demo {kind: HTTPRoute, name: demo, namespace: lab, spec: {parentRefs: [{name: lab}], rules: [{backendRefs: [{name: demo, port: 80}]}]}}
+  - &demo {kind: HTTPRoute, name: demo, namespace: lab,
+     spec: {parentRefs: [{name: lab}], rules: [{backendRefs: [{name: demo, port: 80}]}]}}
   - &demoService {kind: Service, name: demo, namespace: lab, spec: {ports: [{port: 80}]}}
   - &closedLab {kind: Namespace, name: lab, namespace: "", spec: {}}
   - &openLab {<<: *closedLab, labels: {open: agreed}}
@@ -69,7 +70,8 @@ cases:
     run: *lint
     code: 0
     prints: [nothing found]
-  - {name: lint of a login, objects: [*class, *all, *company], run: *lint, code: 1, prints: [in cleartext to listener shop/web/http]}
+  - {name: lint of a login, objects: [*class, *all, *company], run: *lint, code: 1,
+     prints: [in cleartext to listener shop/web/http]}
   - {name: lint of a policy that does not count, objects: [*class, *all, *stray], run: *lint, code: 1, prints: [no effect]}
   - name: lint of a mistyped class
     objects: [*class, *all, {<<: *company, spec: {targetRefs: [{<<: *target, name: postrn}], authentication: *token}}]
@@ -137,7 +139,8 @@ cases:
     input: *everyLogin
     code: 0
     prints: [proven]
-  - {name: all classes, objects: *twoClasses, run: *prove, input: {every: {}, expect: {protection: login}}, code: 1, prints: [lab/demo]}
+  - {name: all classes, objects: *twoClasses, run: *prove, input: {every: {}, expect: {protection: login}}, code: 1,
+     prints: [lab/demo]}
   - name: excepted class
     objects: *twoClasses
     run: *prove

@@ -10,8 +10,8 @@ use postern_support::run::postern;
 use postern_support::transcript::{finish, transcript, words};
 use serde_json::{Value, json};
 
-/// Returns the manifests of objects that have `name`, `namespace`, `annotations` and `labels` in place of their metadata. Of two with
-/// the same kind and name, the last one counts.
+/// Returns the manifests of objects that have `name`, `namespace`, `annotations` and `labels` in place of their metadata. Of two
+/// with the same kind and name, the last one counts.
 fn manifests<'o>(objects: impl IntoIterator<Item = &'o Value>) -> String {
     let mut all = Vec::<Value>::new();
     for mut object in objects.into_iter().cloned() {

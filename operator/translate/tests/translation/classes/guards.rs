@@ -81,7 +81,8 @@ fn secret_reaches_only_the_gateways_that_a_grant_names() {
     const DIGEST: &str = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
     const OIDC: &str = "authentication: {anyOf: [{oidc: \
         {issuer: 'https://login.test', clientID: all, clientSecretRef: {name: login, key: value}}}]}";
-    const EXTERNAL: &str = "external: {backendRef: {group: gateway.networking.x-k8s.io, kind: XBackend, name: judge, port: 443}, http: {}}";
+    const EXTERNAL: &str =
+        "external: {backendRef: {group: gateway.networking.x-k8s.io, kind: XBackend, name: judge}, http: {}}";
     for (check, secret, trace) in [
         ("authentication: {anyOf: [{apiKey: {secretRefs: [{name: keys}]}}]}", "keys", DIGEST),
         (OIDC, "login", "MARKED"),

@@ -33,7 +33,7 @@ const LOGIN: &str =
     "ON_CLASS, authentication: {anyOf: [{oidc: {issuer: 'https://login.test', clientID: all}}]}";
 const LIMIT: &str = "ON_CLASS, limits: [{name: all, concurrent: 9}]";
 
-/// A cluster with the class `internal`, whose parameters are in `platform`. The teams `red` and `blue` each have the Gateway `web`.
+/// A cluster with the class `internal`, whose parameters are in `platform`. `red` and `blue` each have the Gateway `web`.
 struct World {
     snapshot: Snapshot,
     translator: Translator,

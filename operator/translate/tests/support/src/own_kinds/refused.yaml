@@ -53,7 +53,8 @@ AccessPolicy:
    {external: {backendRef: {name: a, port: 80}, forwardAuth: {path: /, authRequest: {method: CONNECT}}}}]
 # Policies for a GatewayClass
 - [spec, must have addresses, {targetRefs: &class [&one {group: gateway.networking.k8s.io, kind: GatewayClass, name: a}]}]
-- [spec.targetRefs, only GatewayClasses, {targetRefs: &mixed [*one, {group: gateway.networking.k8s.io, kind: Gateway, name: a}], csrf: {}}]
+- [spec.targetRefs, only GatewayClasses,
+   {targetRefs: &mixed [*one, {group: gateway.networking.k8s.io, kind: Gateway, name: a}], csrf: {}}]
 - [spec.targetRefs, only GatewayClasses, {targetRefs: *class, targetSelectors: [{kind: Gateway}], csrf: {}}]
 - [spec.targetRefs, without sectionName,
    {targetRefs: [{group: gateway.networking.k8s.io, kind: GatewayClass, name: a, sectionName: b}], csrf: {}}]
@@ -66,9 +67,11 @@ AccessPolicy:
    {targetRefs: [{group: gateway.networking.k8s.io, kind: GatewayClass, name: a, exemptNamespaces: {matchLabels: {}}}], csrf: {}}]
 - [spec.replaceable, cannot be replaceable, {targetRefs: *class, csrf: {}, replaceable: true}]
 - [spec.authentication, sessions of another,
-   {targetRefs: *class, authentication: {anyOf: [{oidc: {issuer: "https://a.test", clientID: a, session: {cookieDomain: a.test}}}]}}]
+   {targetRefs: *class,
+    authentication: {anyOf: [{oidc: {issuer: "https://a.test", clientID: a, session: {cookieDomain: a.test}}}]}}]
 - [spec.authentication, sessions of another,
-   {targetRefs: *class, authentication: {anyOf: [{oidc: {issuer: "https://a.test", clientID: a, session: {secretRef: {name: a}}}}]}}]
+   {targetRefs: *class,
+    authentication: {anyOf: [{oidc: {issuer: "https://a.test", clientID: a, session: {secretRef: {name: a}}}}]}}]
 - [spec.authentication, needs secretRef, {targetRefs: *class, authentication: {anyOf: [{clientCertificate: {}}]}}]
 - [spec.addresses.allow, must have networks, {targetRefs: *class, addresses: {allow: [10.0.0.0/8, 10.0.0.0/33]}}]
 - [spec.addresses.allow, must have networks, {targetRefs: *class, addresses: {allow: [10.0.0/8]}}]

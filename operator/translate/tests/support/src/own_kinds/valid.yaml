@@ -361,7 +361,8 @@ kind: AccessPolicy
 metadata: {name: company, namespace: platform}
 spec:
   targetRefs:
-  - {group: gateway.networking.k8s.io, kind: GatewayClass, name: internal, exemptNamespaces: {matchLabels: {example.com/open: "yes"}}}
+  - {group: gateway.networking.k8s.io, kind: GatewayClass, name: internal,
+     exemptNamespaces: {matchLabels: {example.com/open: "yes"}}}
   - {group: gateway.networking.k8s.io, kind: GatewayClass, name: public}
   replaceable: false
   addresses: {allow: [10.0.0.0/8, 0.0.0.0/0, 255.255.255.255/32, "2001:db8::/32"], deny: [192.0.2.7]}
