@@ -27,6 +27,19 @@ parts:
     kind: Gateway
     name: web
     spec: {gatewayClassName: postern, listeners: [*http], infrastructure: {parametersRef: {group: postern.dev, kind: PosternParameters, name: own}}}
+  - &class
+    kind: GatewayClass
+    metadata: {name: postern}
+    spec:
+      controllerName: postern.dev/gateway-controller
+      parametersRef: {group: postern.dev, kind: PosternParameters, name: defaults, namespace: platform}
+  - &defaults {kind: PosternParameters, name: platform/defaults, spec: {dataPlane: {maxHeadBytes: 8192}}}
+  - &notExempt {kind: Namespace, metadata: {name: shop, labels: {team: shop, open: "false"}}}
+  - &onClass
+    - group: gateway.networking.k8s.io
+      kind: GatewayClass
+      name: postern
+      exemptNamespaces: {matchLabels: {team: shop, open: "true"}}
   - &401 {send: "GET http://shop.test/", status: 401}
   - &403 {send: "GET http://shop.test/", status: 403}
   - &rules [{host: shop.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: app, port: {number: 80}}}}]}}]
@@ -157,6 +170,37 @@ cases:
     objects: [{kind: TrafficPolicy, name: own, spec: {targetRefs: *onRoute, requestBody: {max: 10}}}]
     probes: [{send: "POST http://shop.test/", bytes: 11, status: 413}]
     pinned: [change TrafficPolicy own/spec/requestBody/max]
+  - name: guard of a class
+    objects:
+      - *class
+      - *notExempt
+      - {kind: AccessPolicy, name: platform/company, spec: {targetRefs: *onClass, addresses: {allow: [192.0.2.0/24]}}}
+    beside: [*defaults]
+    probes: [*403]
+    pinned:
+      - remove AccessPolicy company
+      - change AccessPolicy company/metadata/namespace
+      - change AccessPolicy company/spec/targetRefs/0/name
+      - change AccessPolicy company/spec/targetRefs/0/exemptNamespaces/matchLabels/open
+      - remove AccessPolicy company/spec/targetRefs/0/exemptNamespaces/matchLabels/open
+      - change Namespace shop/metadata/labels/open
+      - remove GatewayClass postern/spec/parametersRef
+  - name: rate of a class
+    objects:
+      - {kind: RateLimitPolicy, name: platform/company, spec: {targetRefs: *onClass, limits: [{name: all, requests: 1, per: 1h}]}}
+    beside: [*class, *defaults, *notExempt]
+    probes: [{send: "GET http://shop.test/", after: 1, status: 429}]
+    pinned: [change RateLimitPolicy company/spec/targetRefs/0/exemptNamespaces/matchLabels/open]
+  - name: body of a class
+    objects:
+      - {kind: TrafficPolicy, name: platform/company, spec: {targetRefs: *onClass, requestBody: {max: 10}, enforce: [requestBody]}}
+    beside: [*class, *defaults, *notExempt]
+    probes: [{send: "POST http://shop.test/", bytes: 11, status: 413}]
+    pinned: [change TrafficPolicy company/spec/targetRefs/0/exemptNamespaces/matchLabels/open]
+  - name: TLS of a class
+    objects: [{kind: PosternParameters, name: platform/defaults, spec: {tls: {minVersion: "1.3"}}}]
+    beside: [*class, {kind: Gateway, name: web, spec: {gatewayClassName: postern, listeners: [*http, *https]}}]
+    pinned: [change PosternParameters defaults/spec/tls/minVersion, remove PosternParameters defaults/spec/tls]
   - name: head
     objects: [{kind: PosternParameters, name: own, spec: {dataPlane: {maxHeadBytes: 8192}}}]
     beside: [*withParameters]
