@@ -88,6 +88,11 @@ impl<'a> AnyDescendant<'a> {
 }
 
 impl AnyDescendant<'_> {
+    /// Returns whether the policy targets a GatewayClass.
+    pub fn is_for_class(&self) -> bool {
+        self.target_refs.iter().any(PolicyTargetReference::is_class)
+    }
+
     /// Returns whether the policy names an object in `targetRefs`, or has a selector for the object's kind and namespace.
     pub fn may_target(&self, kind: Kind, key: &ObjectKey) -> bool {
         self.key.namespace == key.namespace

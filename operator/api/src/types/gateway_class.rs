@@ -16,6 +16,13 @@ pub struct GatewayClassSpec {
     pub description: Option<String>,
 }
 
+impl GatewayClassSpec {
+    /// Returns the only namespace whose policies count for the class: that of its parameters.
+    pub fn policy_namespace(&self) -> Option<&str> {
+        self.parameters_ref.as_ref()?.namespace.as_deref()
+    }
+}
+
 /// A reference to an object with parameters.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

@@ -65,8 +65,16 @@ fn may_hide_requests(condition: &Condition) -> bool {
 fn is_unrelated(input: &Input, entry: &Entry, of: &Conditions<'_>, condition: &Condition) -> bool {
     let (Part::Parent(parent), objects) = (of.part, &input.snapshot.objects) else { return false };
     let key = parent.key(of.namespace);
-    let is_elsewhere =
-        parent.kind == Kind::Gateway && entry.every.gateway.as_ref().is_some_and(|own| *own != key);
+    if parent.kind == Kind::GatewayClass {
+        // Any team can write a policy for a class, which then has no effect.
+        let class = objects.gateway_classes.get(&ObjectKey::new("", &parent.name));
+        let is_stray = class.is_some_and(|class| class.spec.policy_namespace() != Some(of.namespace));
+        return is_stray
+            && objects
+                .descendant(of.kind, &ObjectKey::new(of.namespace, of.name))
+                .is_some_and(|it| it.is_for_class());
+    }
+    let is_elsewhere = parent.kind == Kind::Gateway && !entry.every.has_gateway(&key, input.class_of(&key));
     if of.kind.as_str().ends_with("Policy") {
         // A policy's status lists at most `MAX_ANCESTORS` ancestors. With more, the problem may also concern the unlisted
         // selected Gateway.

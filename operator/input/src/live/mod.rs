@@ -381,6 +381,7 @@ impl Reading {
         stand_ins::add(&mut self.objects, self.unreadable.iter());
         credentials.add(&mut self.objects);
         let mut crossings = std::mem::take(&mut self.crossings);
+        crossings.extend(stand_ins::of_class_policies(&self.objects));
         crossings.retain(|it| !self.may_read(Kind::ReferenceGrant, &it.to.key.namespace));
         stand_ins::permit(&mut self.objects, &crossings);
         let is_incomplete = self.limits.values().any(|limit| matches!(limit, Limit::Failing(_)));

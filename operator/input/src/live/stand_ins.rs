@@ -94,6 +94,18 @@ fn revocation_list() -> String {
     issuer.and_then(|issuer| list.signed_by(&issuer)?.pem()).expect("the list is valid")
 }
 
+/// Returns a reference from the namespace of each Gateway to each Secret of the policies for classes.
+pub fn of_class_policies(objects: &ObjectSet) -> Vec<Crossing> {
+    let policies = objects.descendants().filter(|policy| policy.is_for_class());
+    let secrets = policies
+        .flat_map(|it| objects.relations(it.kind, it.key).references)
+        .filter(|to| to.kind == Kind::Secret);
+    let teams = BTreeSet::from_iter(objects.gateways.keys().map(|key| &key.namespace));
+    let crossing =
+        |to: &Reference, team: &str| Crossing { from: Kind::Gateway, namespace: team.into(), to: to.clone() };
+    secrets.flat_map(|to| Vec::from_iter(teams.iter().map(|team| crossing(&to, team)))).collect()
+}
+
 /// Adds a placeholder ReferenceGrant that permits each of these references, for namespaces whose grants the user may not read.
 pub fn permit(objects: &mut ObjectSet, crossings: &[Crossing]) {
     for (index, Crossing { from, namespace, to: Reference { kind, key, .. } }) in crossings.iter().enumerate()

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use postern_api::kinds::{AnyDescendant, DescendantObject, Kind, ObjectRef, ObjectSet};
 use postern_api::relations::{BACKEND_KINDS, CLASS_POLICY_KINDS, Protection};
-use postern_api::types::{Gateway, GatewayClassSpec, PolicyTargetReference};
+use postern_api::types::{Gateway, PolicyTargetReference};
 use postern_config::{ObjectKey, RequestAttribute, SharedMap};
 
 use super::Changes;
@@ -58,11 +58,6 @@ pub(super) struct ClassPolicies {
     pub(super) by_gateway: SharedMap<ObjectKey, Arc<Inherited>>,
 }
 
-/// Returns the only namespace whose policies count for a class: that of its parameters.
-pub(crate) fn home(class: &GatewayClassSpec) -> Option<&str> {
-    class.parameters_ref.as_ref()?.namespace.as_deref()
-}
-
 impl ClassPolicies {
     /// Updates the index, and marks the Gateways whose inherited policies have changed. `records_changed` says whether the
     /// [`Record`] of any Gateway has.
@@ -71,8 +66,7 @@ impl ClassPolicies {
         for (kind, keys) in changes.by_kind().filter(|(kind, _)| CLASS_POLICY_KINDS.contains(kind)) {
             for key in keys {
                 let policy = snapshot.objects.descendant(kind, key);
-                let is_for_class =
-                    policy.is_some_and(|it| it.target_refs.iter().any(PolicyTargetReference::is_class));
+                let is_for_class = policy.is_some_and(|it| it.is_for_class());
                 let name = (kind, key.clone());
                 if is_for_class || self.policies.contains_key(&name) {
                     self.policies.set(&name, is_for_class.then_some(()));
@@ -140,7 +134,11 @@ impl ClassPolicy {
     fn new(objects: &ObjectSet, policy: &AnyDescendant<'_>) -> Self {
         let (reads_requests, doubts_addresses) = match policy.object {
             DescendantObject::AccessPolicy(it) => {
-                (it.spec.http_checks().next().is_some(), it.spec.reads_addresses())
+                // The stand-in for an unreadable policy must not let pods start that would mislead the repaired one.
+                (
+                    it.spec.http_checks().next().is_some(),
+                    it.spec.reads_addresses() || it.spec.unreadable.is_some(),
+                )
             }
             DescendantObject::RateLimitPolicy(it) => {
                 let is_address = |part: &String| matches!(part.parse(), Ok(RequestAttribute::ClientAddress));
@@ -168,12 +166,12 @@ impl ClassPolicy {
     }
 }
 
-/// Returns the class of a Gateway with its [`home`]; `None` if no policy can count for the class. Files that lack the class cannot
-/// tell its home, so all of their policies count.
+/// Returns the class of a Gateway with the namespace whose policies count; `None` if no policy can count for the class. Files that lack the class cannot
+/// tell that namespace, so all of their policies count.
 fn class_of(snapshot: &Snapshot, key: &ObjectKey, gateway: &Gateway) -> Option<(String, Option<String>)> {
     let name = &gateway.spec.gateway_class_name;
     match snapshot.objects.gateway_classes.get(&ObjectKey::new("", name)) {
-        Some(class) => Some((name.clone(), Some(home(&class.spec)?.into()))),
+        Some(class) => Some((name.clone(), Some(class.spec.policy_namespace()?.into()))),
         // The pods of such a Gateway keep running, so naming a missing class must not lift the guards of the last one.
         None if snapshot.settings.is_in_cluster() => {
             let class = Record::parse(snapshot.observed.of(key)?.record.as_deref()?)?.guards.class?;

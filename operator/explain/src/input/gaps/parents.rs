@@ -107,7 +107,9 @@ fn below(objects: &ObjectSet, parents: &BTreeSet<ObjectRef>) -> BTreeMap<ObjectR
         for (relations, own @ (kind, key)) in &all {
             let namespace = (Kind::Namespace, ObjectKey::new("", &*key.namespace));
             let may_select = *kind == Kind::ReferenceGrant || !relations.selected_kinds.is_empty();
+            // An unread Gateway can have any class.
             if reached.contains(own)
+                || relations.targets.iter().any(|it| it.kind == Kind::GatewayClass)
                 || relations.parents.iter().chain(&relations.targets).any(|it| reached.contains(&name(it)))
                 || may_select && reached.contains(&namespace)
             {

@@ -7,7 +7,6 @@ use super::findings::{Finding, Findings};
 use crate::gateway::Gateways;
 use crate::gateway::class_guards::{address_sources, obstacle};
 use crate::inputs::Inputs;
-use crate::inputs::class_policies::home;
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
@@ -27,7 +26,7 @@ pub(super) fn admit(
             .because(format!("the target GatewayClass `{name}` {why}, so it has no effect{hint}"));
         return if has_gateways { Ok(true) } else { Err(missing) };
     };
-    let fix = match home(class) {
+    let fix = match class.policy_namespace() {
         _ if class.controller_name != inputs.settings.controller_name => return Ok(false),
         Some(home) if home == namespace => return Ok(true),
         Some(home) => format!("move the policy to namespace `{home}`"),
