@@ -14,7 +14,7 @@ use crate::guards::Chain;
 use crate::guards::counters::Permit;
 use crate::guards::limits::{Clients, CountedRequest, Phase, Tally, Usage};
 use crate::guards::withheld::Withheld;
-use crate::state::{Action, State};
+use crate::state::{Action, Behavior, State};
 use crate::telemetry::metrics::Metrics;
 
 /// The limits that cover a request.
@@ -79,9 +79,13 @@ impl<E: Effects> Pipeline<'_, '_, E> {
         let matched = self.passage.matched;
         let listener = matched.map(|matched| &*matched.listener).or(self.passage.listener.as_deref())?;
         let mut covering = table.covering(listener, rule.map(|action| &*action.rule))?;
-        // A limit that covers both a lingering rule and the current one must count the request once.
+        // A limit that covers both a lingering rule and the current one must count the request once. But a service of the lingering
+        // rule could respond before the current rule counts, which a team could use against the limits of its class.
+        let calls_service =
+            |rule: &Action| chain.may_wait || matches!(&rule.behavior, Behavior::Forward(it) if it.may_wait);
         if let Some((current, rule)) = matched.zip(rule)
             && !std::ptr::eq(&*current.action, rule)
+            && !(calls_service(rule) && covering.has_class())
             && let Some(counted) = table.covering(listener, Some(&current.action.rule))
         {
             covering = covering.without(counted);

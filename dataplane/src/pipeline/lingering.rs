@@ -15,7 +15,7 @@ use crate::state::{Action, Behavior, State};
 /// A lingering rule that comes before the current rule of a request.
 struct LingeringRule<'s> {
     action: &'s Action,
-    /// Its policies, unless the current rule has them all.
+    /// Its policies, unless the current rule has them all and no filter has to run behind them.
     chain: Option<Arc<Chain>>,
     after_prefix: Option<usize>,
 }
@@ -38,6 +38,7 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         let (head, rewrites) = (self.effects.head().clone(), self.passage.rewrites.clone());
         let extensions = self.passage.filters.extensions.clone();
         let added_headers = self.passage.filters.added_headers.len();
+        let awaits_class_guards = self.passage.filters.awaits_class_guards;
         let after_prefix = std::mem::replace(&mut self.passage.after_prefix, after_prefix);
 
         if let Some(chain) = &chain
@@ -55,6 +56,7 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         self.passage.filters.extensions = extensions;
         self.passage.filters.added_headers.truncate(added_headers);
         self.passage.filters.policies.clear();
+        self.passage.filters.awaits_class_guards = awaits_class_guards;
         self.passage.permits.clear();
         // The backend may still believe the headers that those policies wrote.
         if let Some(chain) = chain {
@@ -89,8 +91,12 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
                 return Ok(None);
             }
             let mut chain = None;
-            if current
-                .is_none_or(|current| listener.demands_more(old.candidate.rule(), current.candidate.rule()))
+            let has_filters =
+                matches!(&old.action.behavior, Behavior::Forward(rule) if !rule.filters.is_empty());
+            if has_filters
+                || current.is_none_or(|current| {
+                    listener.demands_more(old.candidate.rule(), current.candidate.rule())
+                })
             {
                 chain = state.chain_of_rule(listener.name(), old.action);
             }

@@ -34,6 +34,8 @@ pub(super) struct LimitPolicy {
     pub(super) status: StatusCode,
     /// Whether all of its targets count together.
     pub(super) shares_counters: bool,
+    /// Whether it targets the GatewayClass.
+    pub(super) is_of_class: bool,
     /// Whether each replica counts by itself.
     pub(super) is_per_replica: bool,
     /// `None` also if the reference cannot be resolved. Limits that are remote all the same refuse the requests that they count.
@@ -101,6 +103,7 @@ impl LimitPolicy {
                 .filter(|it| it.is_client_error() || it.is_server_error())
                 .unwrap_or(StatusCode::TOO_MANY_REQUESTS),
             shares_counters: settings.shares_counters,
+            is_of_class: settings.is_of_class,
             is_per_replica: settings.is_per_replica,
             limits: settings.limits.iter().filter_map(compile).collect(),
             service,

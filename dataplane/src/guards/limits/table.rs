@@ -134,6 +134,11 @@ impl<'t> Covering<'t> {
         Self(self.0.map(|level| if level.iter().all(is_shared) { &[] } else { level }))
     }
 
+    /// Returns whether a policy for the GatewayClass is among them.
+    pub(crate) fn has_class(self) -> bool {
+        self.iter().any(|attached| attached.policy.is_of_class)
+    }
+
     /// Returns the attachments. Of a policy whose targets count together, it returns only the first.
     pub(super) fn iter(self) -> impl Iterator<Item = &'t Attached> {
         self.0.into_iter().flatten().filter(move |it| !it.policy.shares_counters || self.is_first(it))

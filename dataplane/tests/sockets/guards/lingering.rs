@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use postern_config::lingering::{LostRoute, of_policy};
 use postern_config::{Config, with_secrets_exposed};
-use postern_dataplane_support::blocking::guards::{limiting_listener, limiting_route, on_rule};
+use postern_dataplane_support::blocking::guards::{limiting_listener, limiting_route, on_listener, on_rule};
 use postern_dataplane_support::blocking::{Backend, Gateway, config, filtered, rule};
 use serde_json::{Value, json};
 
@@ -109,6 +109,42 @@ fn rule_keeps_the_filter_that_it_drops_and_the_service_of_that_filter() {
         let statuses = ["", "Authorization: x\r\n"].map(|headers| send(&gateway, "GET /", headers).status);
         assert_eq!(statuses, [403, 200]);
     }
+}
+
+/// Returns a configuration in which the rule for `/a` lingers. It has the same filter as the current rule, which asks `service`.
+fn with_lingering_filter(backend: &Backend, service: &Backend) -> Value {
+    let auth = json!([{ "type": "externalAuth", "backend": AUTH, "service": { "type": "http" } }]);
+    let rules = ["/", "/a"].map(|path| filtered(path, WEB, auth.clone()));
+    let backends = [(WEB, backend.address()), (AUTH, service.address())];
+    with_lingering(config(&rules, &backends), config(&rules[..1], &backends))
+}
+
+fn refusing_service() -> Backend {
+    Backend::start(|mut peer| {
+        while peer.request().is_some() {
+            peer.send("HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n");
+        }
+    })
+}
+
+#[test]
+fn service_of_a_lost_rule_gets_no_request_that_the_listener_refuses() {
+    let (backend, service) = (Backend::echo(), refusing_service());
+    let gateway =
+        Gateway::with(|_| (), on_listener(with_lingering_filter(&backend, &service), "shop/keys", api_key()));
+    assert_eq!((send(&gateway, "GET /a", "").status, service.connections()), (401, 0));
+    assert_eq!(send(&gateway, "GET /a", KEY).status, 403);
+}
+
+#[test]
+fn limit_of_the_class_counts_what_the_service_of_a_lost_rule_responds_to() {
+    let (backend, service) = (Backend::echo(), refusing_service());
+    let limit = json!({ "limits": [hourly("all", &[], 2)], "isOfClass": true });
+    let gateway = Gateway::with(
+        |_| (),
+        limiting_listener(with_lingering_filter(&backend, &service), "platform/p", limit),
+    );
+    assert_eq!([(); 3].map(|()| send(&gateway, "GET /a", "").status), [403, 403, 429]);
 }
 
 #[test]

@@ -12,9 +12,6 @@ use crate::inputs::class_policies::ClassPolicy;
 use crate::inputs::record::Record;
 use crate::refusal::{Reason, Refusal, quoted};
 
-/// The fields of `dataPlane` with which a peer could choose the address that guards see.
-const ADDRESS_SOURCES: [&str; 4] = ["clientAddress", "ingressHeaders", "proxyProtocol", "trustedProxies"];
-
 /// The guards that a Gateway inherits from its class, including those that only audit.
 pub(crate) struct ClassGuards<'i>(Vec<&'i ClassPolicy>);
 
@@ -28,9 +25,9 @@ impl<'i> ClassGuards<'i> {
         self.0.iter().copied().filter(|guard| !guard.audits)
     }
 
-    /// Returns the first enforced guard that decides by the client's address.
-    pub(super) fn of_addresses(&self) -> Option<&'i ClassPolicy> {
-        self.enforced().find(|guard| guard.doubts_addresses)
+    /// Returns whether an enforced guard decides by the client's address.
+    pub(super) fn read_addresses(&self) -> bool {
+        self.enforced().any(|guard| guard.reads_addresses)
     }
 
     /// Returns a listener, with a refusal if one of the guards cannot run on it.
@@ -42,26 +39,32 @@ impl<'i> ClassGuards<'i> {
         }
     }
 
-    /// Removes from the spec of a Gateway's own parameters what could mislead the guards about addresses, and returns a warning.
+    /// Removes from the spec of a Gateway's own parameters what could mislead the guards, and returns warnings.
     ///
     /// Refusing the Gateway instead would leave its pods as they are, with those fields in force.
-    pub(super) fn remove_address_sources(&self, spec: &mut Value) -> Option<String> {
-        let (ClassPolicy { kind, key, .. }, fields) = (self.of_addresses()?, address_sources(spec)?);
-        spec["dataPlane"].as_object_mut()?.retain(|field, _| !ADDRESS_SOURCES.contains(&field.as_str()));
-        Some(format!(
-            "{kind} `{key}` of the GatewayClass decides by the client's address, so the Gateway's own parameters cannot set \
-             {fields}: the values of the class apply"
-        ))
+    pub(super) fn remove_misleading(&self, spec: &mut Value) -> Vec<String> {
+        let warnings = self.enforced().filter_map(|guard @ ClassPolicy { kind, key, .. }| {
+            let fields = misleading(guard, spec)?;
+            for field in &guard.misleading {
+                spec.pointer_mut(&pointer(field)).map(Value::take);
+            }
+            Some(format!(
+                "the Gateway's own parameters cannot set {fields}, which could mislead {kind} `{key}` of the GatewayClass: the \
+                 values of the class apply"
+            ))
+        });
+        warnings.collect()
     }
 
-    /// Returns the ports that hide clients while a Gateway is not accepted, so that its pods and its Service stay as they were.
+    /// Returns the ports that hide clients while a Gateway is not accepted, so that its pods and its Service stay as they were. If
+    /// those pods are older than a guard of addresses, they may believe any peer, so all ports count.
     pub(super) fn hidden_ports(
         &self,
         record: Option<Record>,
         config: &Config,
     ) -> Option<config::HiddenClients> {
         let last = record.map(|record| record.guards).unwrap_or_default();
-        if self.of_addresses().is_none() || last.has_addresses_of_class {
+        if !self.read_addresses() || last.has_addresses_of_class {
             return last.hidden_clients;
         }
         let ports = || config.listeners.values().map(|listener| listener.port).collect();
@@ -69,10 +72,15 @@ impl<'i> ClassGuards<'i> {
     }
 }
 
-/// Names the fields in a spec of parameters that say where the client's address comes from; `None` if it has none.
-pub(crate) fn address_sources(spec: &Value) -> Option<String> {
-    let set = ADDRESS_SOURCES.iter().filter(|field| !spec["dataPlane"][field].is_null());
-    Some(quoted(set.map(|field| format!("dataPlane.{field}")))).filter(|names| !names.is_empty())
+/// Names the fields in a spec of parameters that could mislead a guard; `None` if it has none.
+pub(crate) fn misleading(guard: &ClassPolicy, spec: &Value) -> Option<String> {
+    let set =
+        guard.misleading.iter().filter(|field| spec.pointer(&pointer(field)).is_some_and(|it| !it.is_null()));
+    Some(quoted(set)).filter(|names| !names.is_empty())
+}
+
+fn pointer(field: &str) -> String {
+    format!("/{}", field.replace('.', "/"))
 }
 
 /// Returns why a guard of the class cannot protect a listener, if it cannot.

@@ -209,14 +209,14 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let (no_collector, telemetry_policy) = telemetry::add_to(&mut config, context, key, &parameters);
     let unresolved =
         unresolved.or_else(|| unresolved_clients(inputs, key, spec, &listener_sets)).or(no_collector);
-    let (home, class) = class.ok().flatten().map(|found| (found.namespace, found.spec)).unzip();
+    let (policy_namespace, class) = class.ok().flatten().map(|found| (found.namespace, found.spec)).unzip();
     let deployed = refusal
         .map_or_else(|| Deployed::new(inputs, (key, &**object), class, &parameters.spec, &config), Err);
     let (Deployed { mut workload, mut hidden_clients, mismatches, notes: of_workload }, refusal) =
         listeners::split(deployed, Deployed::default());
     notes.extend(of_workload);
     // A team's choice of a Service that hides clients must not make the class's guard judge the addresses of nodes.
-    if let Some(hidden) = hidden_clients.as_mut().filter(|_| guards.of_addresses().is_some()) {
+    if let Some(hidden) = hidden_clients.as_mut().filter(|_| guards.read_addresses()) {
         hidden.is_unintended = !hidden.is_assumed;
     }
     let of_pods = of_pods.unwrap_or(&parameters.spec);
@@ -249,9 +249,10 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let mut hidden_ports = HiddenClients::ports(&hidden_clients, &config);
     if let Some(workload) = &mut workload {
         let guards = GuardRecord {
-            class: home.map(|home| ObjectKey::new(home, &spec.gateway_class_name)),
+            class: spec.gateway_class_name.clone(),
+            policy_namespace,
             hidden_clients: hidden_ports.clone(),
-            has_addresses_of_class: guards.of_addresses().is_some(),
+            has_addresses_of_class: guards.read_addresses(),
         };
         record::write(&parameters.spec, &guards, &mut workload.service_account.metadata);
     } else if inputs.settings.is_in_cluster() {
@@ -328,7 +329,7 @@ fn parameters(
         .map(|reference| parameters::of_gateway(inputs, &key.namespace, reference))
         .transpose()?;
     let mut kept = own.as_ref().map(|own| own.spec.clone()).unwrap_or_default();
-    let ignored = guards.remove_address_sources(&mut kept);
+    let ignored = guards.remove_misleading(&mut kept);
     let own = own.map(|own| Found { namespace: own.namespace, spec: &kept });
     let below = replaced.map(|replaced| replaced.parameters(inputs)).transpose()?;
     let mut merged =

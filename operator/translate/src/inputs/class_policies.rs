@@ -1,18 +1,19 @@
 //! An index of the policies that each Gateway inherits from its GatewayClass.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use postern_api::kinds::{AnyDescendant, DescendantObject, Kind, ObjectRef, ObjectSet};
 use postern_api::relations::{BACKEND_KINDS, CLASS_POLICY_KINDS, Protection};
-use postern_api::types::{Gateway, PolicyTargetReference};
+use postern_api::types::{AccessPolicy, PolicyTargetReference, RateLimitPolicy};
 use postern_config::{ObjectKey, RequestAttribute, SharedMap};
 
 use super::Changes;
 use super::dependency::Subject;
 use super::grants::{Grants, Reference, Referrer};
 use super::namespaces::with_name;
-use super::record::Record;
+use super::record::{GuardRecord, Record};
 use super::targets::Target;
 use crate::snapshot::Snapshot;
 
@@ -25,6 +26,16 @@ const RELEVANT: [Kind; 6] = [
     Kind::BackendPolicy,
     Kind::XBackend,
 ];
+
+/// The fields of parameters with which a peer could choose the client's address.
+const ADDRESS_SOURCES: [&str; 4] = [
+    "dataPlane.clientAddress",
+    "dataPlane.ingressHeaders",
+    "dataPlane.proxyProtocol",
+    "dataPlane.trustedProxies",
+];
+/// The field of parameters that overwrites a header of its author's choice, before guards read it.
+const ID_HEADER: &str = "dataPlane.requestId.header";
 
 /// The policies of its class that cover one Gateway. An ordinary edit of a policy leaves this value as it is.
 #[derive(Debug, PartialEq)]
@@ -45,8 +56,11 @@ pub(crate) struct ClassPolicy {
     pub(crate) audits: bool,
     /// Whether the guard has a check that needs HTTP requests.
     pub(crate) reads_requests: bool,
-    /// Whether the guard decides by the client's address, and the Gateway is not in the policy's own namespace.
-    pub(crate) doubts_addresses: bool,
+    /// Whether the guard compares the client's address with networks, or counts by it. False in the policy's own namespace, whose
+    /// Gateways are trusted.
+    pub(crate) reads_addresses: bool,
+    /// The fields of the Gateway's own parameters that could mislead the guard. Empty in the policy's own namespace.
+    pub(crate) misleading: Vec<&'static str>,
     /// A Secret that the policy needs, and that no ReferenceGrant permits the Gateway to get.
     pub(crate) withheld: Option<ObjectKey>,
 }
@@ -94,18 +108,29 @@ impl ClassPolicies {
 
     fn find(&self, snapshot: &Snapshot) -> SharedMap<ObjectKey, Arc<Inherited>> {
         let objects = &snapshot.objects;
-        // Any team can write a policy that names a class, so the policies are grouped by namespace.
+        // Any team can write a policy that names a class, so the policies are grouped by class and then by namespace.
         let mut by_class = BTreeMap::<_, BTreeMap<_, Vec<_>>>::new();
         for policy in self.policies.keys().filter_map(|(kind, key)| objects.descendant(*kind, key)) {
-            let (described, secrets) = (ClassPolicy::new(objects, &policy), secrets(objects, &policy));
             for target in policy.target_refs.iter().filter(|it| it.is_class()) {
-                let entries = by_class.entry(target.name.as_str()).or_default().entry(&policy.key.namespace);
-                entries.or_default().push((target, described.clone(), secrets.clone()));
+                let described =
+                    LazyCell::new(move || (ClassPolicy::new(objects, &policy), secrets(objects, &policy)));
+                let entries =
+                    by_class.entry(target.name.as_str()).or_default().entry(policy.key.namespace.as_str());
+                entries.or_default().push((target, described));
             }
         }
-        let grants = std::cell::LazyCell::new(|| Grants::new(&objects.reference_grants));
+        let has_policies =
+            |class: &str, namespace: &str| by_class.get(class).is_some_and(|it| it.contains_key(namespace));
+        let grants = LazyCell::new(|| Grants::new(&objects.reference_grants));
         let inherited = objects.gateways.iter().filter_map(|(key, gateway)| {
-            let (class, home) = class_of(snapshot, key, gateway)?;
+            let name = &gateway.spec.gateway_class_name;
+            let (class, only) = match objects.gateway_classes.get(&ObjectKey::new("", name)) {
+                Some(class) => (name.clone(), Some(class.spec.policy_namespace()?.to_owned())),
+                None if snapshot.settings.is_in_cluster() => last_class(snapshot, key, has_policies)
+                    .map(|(class, namespace)| (class, Some(namespace)))?,
+                // Files that lack the class cannot tell which namespace counts, so all do.
+                None => (name.clone(), None),
+            };
             let from = Referrer { kind: Kind::Gateway, namespace: &key.namespace };
             let is_withheld = |secret: &&ObjectKey| {
                 secret.namespace != key.namespace
@@ -114,13 +139,17 @@ impl ClassPolicies {
             let counted = by_class
                 .get(class.as_str())?
                 .iter()
-                .filter(|(it, _)| home.as_ref().is_none_or(|home| home == **it));
+                .filter(|(it, _)| only.as_ref().is_none_or(|only| only == **it));
             let covering =
-                counted.flat_map(|(_, all)| all).filter(|(target, ..)| !is_exempt(objects, target, key));
-            let mut policies = Vec::from_iter(covering.map(|(_, policy, secrets)| ClassPolicy {
-                doubts_addresses: policy.doubts_addresses && policy.key.namespace != key.namespace,
-                withheld: secrets.iter().find(is_withheld).cloned(),
-                ..policy.clone()
+                counted.flat_map(|(_, all)| all).filter(|(target, _)| !is_exempt(objects, target, key));
+            let mut policies = Vec::from_iter(covering.map(|(_, described)| {
+                let (policy, secrets) = &**described;
+                let mut policy =
+                    ClassPolicy { withheld: secrets.iter().find(is_withheld).cloned(), ..policy.clone() };
+                if policy.key.namespace == key.namespace {
+                    (policy.reads_addresses, policy.misleading) = Default::default();
+                }
+                policy
             }));
             policies.dedup();
             let inherited = Inherited { gateway: Target::gateway(key), class, policies };
@@ -132,53 +161,55 @@ impl ClassPolicies {
 
 impl ClassPolicy {
     fn new(objects: &ObjectSet, policy: &AnyDescendant<'_>) -> Self {
-        let (reads_requests, doubts_addresses) = match policy.object {
-            DescendantObject::AccessPolicy(it) => {
+        let (mut reads_requests, mut reads_addresses, mut reads_headers, mut asks_service) =
+            (false, false, false, false);
+        match policy.object {
+            DescendantObject::AccessPolicy(AccessPolicy { spec, .. }) => {
+                reads_requests = spec.http_checks().next().is_some();
                 // The stand-in for an unreadable policy must not let pods start that would mislead the repaired one.
-                (
-                    it.spec.http_checks().next().is_some(),
-                    it.spec.reads_addresses() || it.spec.unreadable.is_some(),
-                )
+                reads_addresses = spec.reads_addresses() || spec.unreadable.is_some();
+                reads_headers = spec.csrf.is_some() || spec.rules().any(|rule| !rule.headers.is_empty());
+                asks_service = spec.external.is_some();
             }
-            DescendantObject::RateLimitPolicy(it) => {
-                let is_address = |part: &String| matches!(part.parse(), Ok(RequestAttribute::ClientAddress));
-                let mut limits = it.spec.limits.iter().flat_map(|limit| limit.read());
-                (
-                    true,
-                    limits
-                        .any(|limit| limit.key.iter().any(is_address) || !limit.exempt_addresses.is_empty()),
-                )
+            DescendantObject::RateLimitPolicy(RateLimitPolicy { spec, .. }) => {
+                reads_requests = true;
+                for limit in spec.limits.iter().flat_map(|limit| limit.read()) {
+                    let key = Vec::from_iter(limit.key.iter().flat_map(|part| part.parse()));
+                    reads_addresses |=
+                        key.contains(&RequestAttribute::ClientAddress) || !limit.exempt_addresses.is_empty();
+                    reads_headers |= key.iter().any(|part| matches!(part, RequestAttribute::Header(_)))
+                        || limit.r#match.iter().any(|request| !request.headers.is_empty());
+                }
             }
-            _ => (false, false),
-        };
+            _ => {}
+        }
+        let of_addresses = ADDRESS_SOURCES.into_iter().filter(|_| reads_addresses || asks_service);
+        let misleading = of_addresses.chain((reads_headers || asks_service).then_some(ID_HEADER)).collect();
         let protection = objects.relations(policy.kind, policy.key).protection;
         let audits = protection == Some(Protection::Audit);
-        let is_guard = audits || protection == Some(Protection::Guard);
-        Self {
-            kind: policy.kind,
-            key: policy.key.clone(),
-            is_guard,
-            audits,
-            reads_requests,
-            doubts_addresses,
-            withheld: None,
-        }
+        let (kind, key, is_guard) =
+            (policy.kind, policy.key.clone(), audits || protection == Some(Protection::Guard));
+        Self { kind, key, is_guard, audits, reads_requests, reads_addresses, misleading, withheld: None }
     }
 }
 
-/// Returns the class of a Gateway with the namespace whose policies count; `None` if no policy can count for the class. Files that lack the class cannot
-/// tell that namespace, so all of their policies count.
-fn class_of(snapshot: &Snapshot, key: &ObjectKey, gateway: &Gateway) -> Option<(String, Option<String>)> {
-    let name = &gateway.spec.gateway_class_name;
-    match snapshot.objects.gateway_classes.get(&ObjectKey::new("", name)) {
-        Some(class) => Some((name.clone(), Some(class.spec.policy_namespace()?.into()))),
-        // The pods of such a Gateway keep running, so naming a missing class must not lift the guards of the last one.
-        None if snapshot.settings.is_in_cluster() => {
-            let class = Record::parse(snapshot.observed.of(key)?.record.as_deref()?)?.guards.class?;
-            Some((class.name.clone(), Some(class.namespace.clone())))
-        }
-        None => Some((name.clone(), None)),
+/// Returns the class whose policies cover a Gateway that names a missing one, with the namespace of those policies. The Gateway's
+/// pods keep running, so it keeps its last class. If that is not known, any class that `has_policies` is safer than none.
+fn last_class(
+    snapshot: &Snapshot,
+    gateway: &ObjectKey,
+    has_policies: impl Fn(&str, &str) -> bool,
+) -> Option<(String, String)> {
+    let classes = &snapshot.objects.gateway_classes;
+    let record = snapshot.observed.of(gateway).and_then(|it| Record::parse(it.record.as_deref()?));
+    let GuardRecord { class, policy_namespace, .. } = record.map(|it| it.guards).unwrap_or_default();
+    if let Some(existing) = classes.get(&ObjectKey::new("", &class)) {
+        return Some((class, existing.spec.policy_namespace()?.into()));
     }
+    let ours = classes.iter().filter(|(_, it)| it.spec.controller_name == snapshot.settings.controller_name);
+    let others = ours.filter_map(|(key, it)| Some((key.name.clone(), it.spec.policy_namespace()?.into())));
+    let mut candidates = policy_namespace.map(|namespace| (class, namespace)).into_iter().chain(others);
+    candidates.find(|(class, namespace)| has_policies(class, namespace))
 }
 
 fn is_exempt(objects: &ObjectSet, target: &PolicyTargetReference, gateway: &ObjectKey) -> bool {

@@ -6,7 +6,7 @@
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_api::kinds::parse;
 use postern_api::types::{DataPlaneParameters, PosternParametersSpec};
-use postern_config::{HiddenClients, ObjectKey};
+use postern_config::HiddenClients;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
@@ -22,12 +22,14 @@ pub(crate) struct Record {
 }
 
 /// What guards have to know about the pods and the Service of a Gateway.
-#[derive(Debug, Default, Deserialize, PartialEq, Serialize)]
+#[derive(Debug, Default, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase", default)]
 pub(crate) struct GuardRecord {
-    /// The name of the class, with the namespace of its parameters.
+    /// The name of the GatewayClass.
+    pub(crate) class: String,
+    /// The namespace whose policies count for that class.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) class: Option<ObjectKey>,
+    pub(crate) policy_namespace: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) hidden_clients: Option<HiddenClients>,
     /// Whether only the class has decided how the pods find the client's address.
@@ -70,7 +72,7 @@ pub(crate) fn write(parameters: &PosternParametersSpec, guards: &GuardRecord, ac
         ),
         ("listenerSets", parameters.listener_sets.as_ref().map(|limits| json!(limits))),
         ("tls", parameters.tls.map(|tls| json!(tls))),
-        (GUARDS, (*guards != GuardRecord::default()).then(|| json!(guards))),
+        (GUARDS, Some(json!(guards))),
     ];
     let spec =
         Map::from_iter(fields.into_iter().filter_map(|(field, value)| Some((field.to_owned(), value?))));

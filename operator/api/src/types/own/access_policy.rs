@@ -34,7 +34,7 @@ use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference};
 #[schemars(extend("x-kubernetes-validations" = [
     rules::HAS_TARGET, rules::ONLY_ADDRESSES, rules::TRUST_SKIPS_A_CHECK, rules::ONLY_CLASSES, rules::CHECK_OF_CLASS,
     rules::CLASS_IS_FINAL, rules::SESSIONS_OF_CLASS, rules::ISSUER_OF_CLASS, rules::ALLOWED_OF_CLASS, rules::DENIED_OF_CLASS,
-    rules::TRUSTED_OF_CLASS,
+    rules::TRUSTED_OF_CLASS, rules::CHECKS_DESPITE_OUTAGE,
 ]))]
 pub struct AccessPolicySpec {
     /// The GatewayClasses, Gateways, ListenerSets and routes that the policy protects. `sectionName` names a listener or a rule. If

@@ -27,7 +27,7 @@ use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference, UnknownF
     printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name")
 )]
 #[serde(rename_all = "camelCase")]
-#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::ONLY_CLASSES]))]
+#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::ONLY_CLASSES, rules::COUNTS_DESPITE_OUTAGE]))]
 pub struct RateLimitPolicySpec {
     /// The GatewayClasses, Gateways, ListenerSets and routes that the policy limits. Each target has its own counters at each
     /// Gateway, which all of its rules share. `sectionName` names a listener or a rule. If the target has no section of that name,

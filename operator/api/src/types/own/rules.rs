@@ -93,6 +93,10 @@ rules! {
     ISSUER_OF_CLASS = of_class!("!has(self.authentication) || self.authentication.anyOf.all(m, !has(m.clientCertificate) || \
         has(m.clientCertificate.secretRef))"),
         "clientCertificate needs secretRef in a policy for a GatewayClass, or each team could choose the CA";
+    CHECKS_DESPITE_OUTAGE = of_class!("!has(self.external) || !has(self.external.onFailure) || self.external.onFailure != 'Allow'"),
+        "external.onFailure cannot be Allow in a policy for a GatewayClass, since each team can cut its pods off from the service";
+    COUNTS_DESPITE_OUTAGE = of_class!("!has(self.service) || !has(self.service.onFailure) || self.service.onFailure != 'Allow'"),
+        "service.onFailure cannot be Allow in a policy for a GatewayClass, since each team can cut its pods off from the service";
     ALLOWED_OF_CLASS = networks_of_class!("!has(self.addresses) || !has(self.addresses.allow)", "self.addresses.allow"),
         "addresses.allow must have networks such as 10.0.0.0/8, or single addresses";
     DENIED_OF_CLASS = networks_of_class!("!has(self.addresses) || !has(self.addresses.deny)", "self.addresses.deny"),

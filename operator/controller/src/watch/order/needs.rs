@@ -118,8 +118,8 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
     let (old, new) = (served.get(*kind, key), next.get(*kind, key));
     let mut subjects = [targets(served, name), targets(next, name)].concat();
     let is_policy = !subjects.is_empty();
-    let is_at_home = homes(view).any(|home| home.namespace == key.namespace);
-    let is_for_class = is_at_home && subjects.iter().any(|it| it.0 == Kind::GatewayClass);
+    let is_beside_class = class_parameters(view).any(|it| it.namespace == key.namespace);
+    let is_for_class = is_beside_class && subjects.iter().any(|it| it.0 == Kind::GatewayClass);
     // The labels of a Namespace can exempt its Gateways from the policies of their class.
     subjects
         .extend((*kind == Kind::Namespace && has_exemptions(view)).then(|| any_in(&own.with(Kind::Gateway))));
@@ -136,7 +136,9 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
     );
     // Gateways get the Secrets of their class's policies only with a grant, so those policies and grants wait for each other.
     all.extend(is_for_class.then(|| own.with(Kind::ReferenceGrant)));
-    all.extend(guards(&own.with(Kind::Parameters)).filter(|_| is_at_home && *kind == Kind::ReferenceGrant));
+    all.extend(
+        guards(&own.with(Kind::Parameters)).filter(|_| is_beside_class && *kind == Kind::ReferenceGrant),
+    );
     // A Gateway whose class arrives after it waits only for that class, so even an unused class has to wait for its policies.
     let is_class = *kind == Kind::GatewayClass && !references(next, name).is_empty();
     if all.is_empty() && !is_policy && !is_class && !kind.is_route() && !PARENT_KINDS.contains(kind) {
@@ -196,7 +198,7 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
     let gateways = all.iter().chain([&own]).filter(|it| it.kind == Kind::Gateway && !is_data);
     let labeled = Vec::from_iter(gateways.map(|it| it.with(Kind::Namespace)));
     let has_gateway = !labeled.is_empty();
-    let of_classes = homes(view).filter(|_| has_gateway);
+    let of_classes = class_parameters(view).filter(|_| has_gateway);
     let of_all = all.iter().chain(&resolved).chain(aliased).chain(of_classes).chain([&own]).flat_map(guards);
     all.extend(Vec::from_iter(of_all.filter(|guard| if is_policy { guard.kind == *kind } else { !is_data })));
     if has_gateway && has_exemptions(view) {
@@ -237,23 +239,23 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
 }
 
 /// Returns the collections of the classes' parameters. Only policies in their namespaces count for a class.
-fn homes(view: &View) -> impl Iterator<Item = &Collection> {
+fn class_parameters(view: &View) -> impl Iterator<Item = &Collection> {
     static CLASSES: Collection = Collection::of_cluster(Kind::GatewayClass);
     view.latest_index.targets(&CLASSES).filter(|it| it.kind == Kind::Parameters)
 }
 
 /// Returns whether a policy for a class exempts namespaces by their labels, in the version in force or in the latest one.
 fn has_exemptions(view: &View) -> bool {
-    fn exempts<S: DescendantSpec>(policies: &Objects<Object<S>>, home: &Collection) -> bool {
-        let rest = policies.range(ObjectKey::new(&home.namespace, "")..);
-        rest.take_while(|(key, _)| key.namespace == home.namespace)
+    fn exempts<S: DescendantSpec>(policies: &Objects<Object<S>>, parameters: &Collection) -> bool {
+        let rest = policies.range(ObjectKey::new(&parameters.namespace, "")..);
+        rest.take_while(|(key, _)| key.namespace == parameters.namespace)
             .any(|(_, policy)| policy.spec.target_refs().iter().any(|it| it.exempt_namespaces.is_some()))
     }
-    homes(view).any(|home| {
+    class_parameters(view).any(|parameters| {
         [&view.served.objects, &view.latest].iter().any(|it| {
-            exempts(&it.access_policies, home)
-                || exempts(&it.rate_limit_policies, home)
-                || exempts(&it.traffic_policies, home)
+            exempts(&it.access_policies, parameters)
+                || exempts(&it.rate_limit_policies, parameters)
+                || exempts(&it.traffic_policies, parameters)
         })
     })
 }

@@ -5,7 +5,7 @@ use postern_config::ObjectKey;
 
 use super::findings::{Finding, Findings};
 use crate::gateway::Gateways;
-use crate::gateway::class_guards::{address_sources, obstacle};
+use crate::gateway::class_guards::{misleading, obstacle};
 use crate::inputs::Inputs;
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::kinds::Kind;
@@ -28,8 +28,8 @@ pub(super) fn admit(
     };
     let fix = match class.policy_namespace() {
         _ if class.controller_name != inputs.settings.controller_name => return Ok(false),
-        Some(home) if home == namespace => return Ok(true),
-        Some(home) => format!("move the policy to namespace `{home}`"),
+        Some(counted) if counted == namespace => return Ok(true),
+        Some(counted) => format!("move the policy to namespace `{counted}`"),
         None => {
             format!("give the class a `parametersRef` to {} in namespace `{namespace}`", Kind::Parameters)
         }
@@ -61,7 +61,7 @@ pub(super) fn examine(
                 listener.offer.key.name
             )
         }));
-        let ignored = own.filter(|_| policy.doubts_addresses).and_then(address_sources);
+        let ignored = own.and_then(|spec| misleading(policy, spec));
         warnings.extend(
             ignored.map(|fields| format!("{fields} in the parameters of Gateway `{gateway}` {verb} ignored")),
         );

@@ -1,6 +1,7 @@
 //! What a team cannot get with parameters, also with invalid ones or a missing class: other client addresses, or an older TLS.
 
 use postern_config::TlsVersion;
+use postern_translate::snapshot::Observed;
 
 use super::{ACCESS, LIMITS, LOGIN, OF_CLASS, OF_RED, OFFICE, World, assert_has, web};
 
@@ -21,11 +22,13 @@ fn trusts_proxies(world: &World, team: &str) -> bool {
 #[test]
 fn own_sources_of_addresses_are_ignored_under_an_enforced_guard_of_addresses() {
     let by_client = "ON_CLASS, limits: [{name: each, key: [client.address], concurrent: 9}]";
+    let service = "ON_CLASS, external: {backendRef: {name: firewall, port: 80}, http: {}}";
     for (policy, spec, reads_addresses) in
-        [(ACCESS, OFFICE, true), (LIMITS, by_client, true), (ACCESS, LOGIN, false)]
+        [(ACCESS, OFFICE, true), (ACCESS, service, true), (LIMITS, by_client, true), (ACCESS, LOGIN, false)]
     {
         let mut world = World::new();
         world.add_team("platform");
+        world.put("Service platform/firewall", "ports: [{port: 80}]");
         world.put(OF_RED, PROXIES);
         world.put("PosternParameters platform/own", PROXIES);
         for (mode, verb) in [("Audit", "would be"), ("Enforce", "is"), ("Audit", "would be")] {
@@ -40,6 +43,34 @@ fn own_sources_of_addresses_are_ignored_under_an_enforced_guard_of_addresses() {
             assert_eq!(world.gateway_status("red").contains("the values of the class apply"), is_ignored);
         }
     }
+}
+
+#[test]
+fn own_header_for_request_ids_is_ignored_only_under_a_guard_that_reads_headers() {
+    let by_header = "ON_CLASS, limits: [{name: each, key: [http.request.header.x-client], concurrent: 9}]";
+    for (policy, spec, is_kept) in
+        [(LIMITS, by_header, false), (ACCESS, "ON_CLASS, csrf: {}", false), (ACCESS, LOGIN, true)]
+    {
+        let mut world = World::new();
+        world.put(OF_RED, "dataPlane: {requestId: {header: x-client}}");
+        world.put(policy, spec);
+        let data_plane = world.now.plans[&web("red")].parameters.data_plane.clone().expect("settings");
+        assert_eq!(data_plane.request_id.expect("IDs stay on").header.is_some(), is_kept, "{spec}");
+    }
+}
+
+#[test]
+fn missing_class_lifts_no_guard_without_a_record_and_adds_none_with_one() {
+    let mut world = World::new();
+    world.put("GatewayClass /public", "OURS");
+    world.listen("blue", "public", "WEB");
+    world.put(ACCESS, LOGIN);
+    world.deploy();
+    let Observed::Known(running) = &mut world.snapshot.observed else { panic!("the Gateways run") };
+    running.get_mut(&web("red")).expect("it runs").record = None;
+    world.listen("red", "missing", "WEB");
+    world.listen("blue", "missing", "WEB");
+    assert_eq!([world.guards("red"), world.guards("blue")], ["platform/p", ""]);
 }
 
 #[test]

@@ -37,6 +37,8 @@ pub(super) const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
         let mut certificates = methods(spec).filter_map(|method| method.field("clientCertificate"));
         of_class(spec, certificates.any(|it| !it.has("secretRef"))).within("authentication")
     }),
+    (cel::CHECKS_DESPITE_OUTAGE, |spec| fails_open(spec, "external")),
+    (cel::COUNTS_DESPITE_OUTAGE, |spec| fails_open(spec, "service")),
     (cel::ALLOWED_OF_CLASS, |spec| {
         of_class(spec, has_typo(spec.field("addresses"), "allow")).within("addresses").within("allow")
     }),
@@ -51,6 +53,10 @@ pub(super) const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
 /// Returns a violation if a policy for a GatewayClass `is_wrong`.
 fn of_class(spec: &Node, is_wrong: bool) -> Vec<RelativePath> {
     violated(is_wrong && spec.items("targetRefs").iter().any(is_class))
+}
+
+fn fails_open(spec: &Node, service: &'static str) -> Vec<RelativePath> {
+    of_class(spec, spec.field(service).and_then(|it| it.text("onFailure")) == Some("Allow")).within(service)
 }
 
 fn is_class(target: &Node) -> bool {

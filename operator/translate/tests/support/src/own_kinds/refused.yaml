@@ -65,6 +65,7 @@ AccessPolicy:
    {targetRefs: &exempting [{group: gateway.networking.k8s.io, kind: Gateway, name: a, exemptNamespaces: {matchLabels: {a: b}}}]}]
 - ["spec.targetRefs[0].exemptNamespaces", at least one label,
    {targetRefs: [{group: gateway.networking.k8s.io, kind: GatewayClass, name: a, exemptNamespaces: {matchLabels: {}}}], csrf: {}}]
+- [spec.external, cannot be Allow, {targetRefs: *class, external: {backendRef: {name: a, port: 80}, http: {}, onFailure: Allow}}]
 - [spec.replaceable, cannot be replaceable, {targetRefs: *class, csrf: {}, replaceable: true}]
 - [spec.authentication, sessions of another,
    {targetRefs: *class,
@@ -82,6 +83,8 @@ RateLimitPolicy:
 - ["spec.targetRefs[0]", a target must be a GatewayClass,
    {targetRefs: [{group: "", kind: Service, name: a}], limits: [{name: a, concurrent: 1}]}]
 - [spec.targetRefs, only GatewayClasses, {targetRefs: *mixed, limits: [{name: a, concurrent: 1}]}]
+- [spec.service, cannot be Allow,
+   {targetRefs: *class, limits: [{name: a, concurrent: 1}], service: {backendRef: {name: a, port: 80}, domain: a, onFailure: Allow}}]
 - [spec.statusCode, at least 400, {statusCode: 200, limits: [{name: a, concurrent: 1}]}]
 - [spec, at least one entry, {targetRefs: [], limits: [{name: a, concurrent: 1}]}]
 - ["spec.targetSelectors[0]", a target must be a Gateway, {targetSelectors: [{kind: TCPRoute}], limits: [{name: a, concurrent: 1}]}]
