@@ -12,6 +12,11 @@ pub struct AttributeContext {
     pub destination: ::core::option::Option<Peer>,
     #[prost(message, optional, tag = "4")]
     pub request: ::core::option::Option<Request>,
+    #[prost(map = "string, string", tag = "10")]
+    pub context_extensions: ::std::collections::HashMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
     #[prost(message, optional, tag = "12")]
     pub tls_session: ::core::option::Option<TlsSession>,
 }

@@ -27,7 +27,9 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use postern_config::access::{Claims, HeaderList};
-use postern_config::{AccessPolicy, Authentication, BackendKey, ClaimsFilter, ExternalCheck, Filter};
+use postern_config::{
+    AccessPolicy, Authentication, BackendKey, ClaimsFilter, ExternalCheck, Filter, RouteName,
+};
 
 use self::compression::Compression;
 use self::computed_headers::ComputedValues;
@@ -137,6 +139,8 @@ pub(crate) struct FilteredRequest<'a> {
     /// How many bytes at the end of the path follow the matched PathPrefix; `None` for other matches.
     pub(crate) after_prefix: Option<usize>,
     pub(crate) arrival: Arrival,
+    /// The matched route, which only filters that wait are told. The filters of a listener run before there is one.
+    pub(crate) route: Option<&'a RouteName>,
     /// The copies that mirrors have taken so far.
     pub(crate) mirrors: Vec<MirrorCopy>,
     /// What a filter needs to know of the request when it changes the response.
@@ -152,7 +156,7 @@ impl<'a> FilteredRequest<'a> {
         arrival: Arrival,
         extensions: &'a mut Extensions,
     ) -> Self {
-        Self { head, rewrites, after_prefix, arrival, mirrors: Vec::new(), extensions }
+        Self { head, rewrites, after_prefix, arrival, route: None, mirrors: Vec::new(), extensions }
     }
 
     /// Returns its attributes. Those of the URL are the client's, whatever filters have rewritten.

@@ -341,6 +341,7 @@ impl<E: Effects> Pipeline<'_, '_, E> {
     ) -> Result<(), Stop> {
         self.passage.filters.policies.push(Arc::clone(service));
         let mut view = cleared.view(self.effects.head(), &self.passage.rewrites, own);
+        let route = self.passage.route();
         let PassedFilters { arrival, extensions, .. } = &mut self.passage.filters;
         if cleared.chain.policies[index].settings.caches_decisions() {
             extensions.insert(VerifiedClients(cleared.describe_clients(own)));
@@ -349,6 +350,7 @@ impl<E: Effects> Pipeline<'_, '_, E> {
         let lent = withheld.map(|withheld| withheld.lend(&mut view.head, &cleared.chain.hidden[index]));
         let rewrites = std::mem::take(&mut view.rewrites);
         let mut request = FilteredRequest::new(&mut view.head, rewrites, None, *arrival, extensions);
+        request.route = route;
         run_waiting(&mut self.effects, service, &mut request, self.forwarding, state).await?;
         view.rewrites = request.rewrites;
         if let Some(lent) = lent {

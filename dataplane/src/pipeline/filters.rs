@@ -3,6 +3,8 @@
 use std::mem::take;
 use std::sync::Arc;
 
+use postern_config::RouteName;
+
 use super::select::Entered;
 use super::{Effects, MatchedRoute, Passage, Pipeline, Step, Stop, stop_with};
 use crate::codec::RequestHeader;
@@ -78,7 +80,8 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
     /// Filters that wait work on a copy of the head, because reading the body and watching the client take all of its session.
     async fn filter_copy(&mut self, filters: &Filters, state: &State) -> Result<(), Stop> {
         let mut head = self.effects.head().clone();
-        let mut request = self.passage.for_filters(&mut head);
+        let route = self.passage.route();
+        let mut request = FilteredRequest { route, ..self.passage.for_filters(&mut head) };
         let outcome = run_waiting(&mut self.effects, filters, &mut request, self.forwarding, state).await;
         let FilteredRequest { rewrites, after_prefix, mirrors, .. } = request;
         self.passage.rewrites = rewrites;
@@ -91,7 +94,12 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
     }
 }
 
-impl Passage<'_> {
+impl<'m> Passage<'m> {
+    /// Returns the matched route.
+    pub(super) fn route(&self) -> Option<&'m RouteName> {
+        self.matched.map(|matched| &matched.action.rule.route)
+    }
+
     /// Hands a request to filters. The caller has to put back what they change.
     #[inline]
     fn for_filters<'a>(&'a mut self, head: &'a mut RequestHeader) -> FilteredRequest<'a> {
@@ -100,6 +108,7 @@ impl Passage<'_> {
             rewrites: take(&mut self.rewrites),
             after_prefix: self.after_prefix,
             arrival: self.filters.arrival,
+            route: None,
             mirrors: take(&mut self.mirrors),
             extensions: &mut self.filters.extensions,
         }

@@ -4,8 +4,8 @@ use http::{HeaderName, header};
 use postern_config::AdmissionCache;
 use postern_config::access::HeaderList;
 
-use super::FilteredRequest;
 use super::cache::{Lifetimes, Partition, Slot};
+use super::{FilteredRequest, route};
 use crate::codec::raw_target;
 use crate::net::Inbound;
 
@@ -30,6 +30,7 @@ impl Admissions {
     ) -> Option<Slot<'_>> {
         let (head, arrival) = (&*request.head, request.arrival);
         let mut key = self.partition.key(request);
+        key.add(route::name(request).unwrap_or_default().as_bytes());
         let server_name = inbound.tls.as_ref().and_then(|tls| tls.server_name.as_deref());
         key.add(server_name.unwrap_or_default().as_bytes());
         let connection = (arrival.client.ip, arrival.port, inbound.local.ip(), inbound.port, head.version);

@@ -18,7 +18,7 @@ use super::body::{PARTIAL_BODY, SentBody};
 use super::failure::Failure;
 use super::grpc_headers::{self, AddedResponseHeaders};
 use super::spellings::remove_untrusted;
-use super::{FilteredRequest, query, sent_headers};
+use super::{FilteredRequest, query, route, sent_headers};
 use crate::codec::RequestHeader;
 use crate::codec::identity::{Identity, url_encoded_pem};
 use crate::codec::local_reply::LocalReply;
@@ -53,10 +53,13 @@ impl GrpcService {
         body: SentBody,
         inbound: &Inbound,
     ) -> Callout {
+        let (mut http, route) = (self.http_request(request, body), route::name(request));
+        http.headers.extend(route.clone().map(|name| (route::MATCHED_ROUTE.to_string(), name)));
         let attributes = AttributeContext {
             source: Some(source(request)),
             destination: Some(peer(SocketAddr::new(inbound.local.ip(), inbound.port))),
-            request: Some(Request { time: Some(now()), http: Some(self.http_request(request, body)) }),
+            request: Some(Request { time: Some(now()), http: Some(http) }),
+            context_extensions: route.into_iter().map(|name| ("route".into(), name)).collect(),
             tls_session: inbound
                 .tls
                 .as_ref()

@@ -13,6 +13,7 @@ mod grpc_service;
 mod http_service;
 mod page_url;
 mod query;
+mod route;
 mod sign_in;
 mod spellings;
 
@@ -134,6 +135,7 @@ impl ExternalAuth {
             (None, Some((mut head, rewrites, mut extensions))) => {
                 let mut merged =
                     FilteredRequest::new(&mut head, rewrites, None, request.arrival, &mut extensions);
+                merged.route = request.route;
                 self.ask(&mut merged, context).await
             }
             (denial, _) => Ok(denial),
@@ -150,9 +152,10 @@ impl ExternalAuth {
         let admissions = self.admissions.as_ref().filter(|_| body.bytes.is_empty());
         let backend = context.backend(self.backend);
         let callout = match &self.service {
-            Service::Http(service) => service.request(request, body),
+            Service::Http(service) => route::with_header(service.request(request, body), request),
             Service::Grpc(service) => service.request(request, body, context.caller.inbound),
-            Service::Forward(service) => service.request(request, backend)?,
+            Service::Forward(service) => route::with_header(service.request(request, backend)?, request),
+            // ingress-nginx does not name the route, and the author of this form's cache chooses its key.
             Service::AuthRequest(service) => service.request(request, backend)?,
         };
         let slot = match &self.service {
@@ -211,8 +214,9 @@ impl ExternalAuth {
         }
     }
 
-    /// Removes the other spellings of the headers that the service gets.
+    /// Removes a client's claim about the route, and the other spellings of the headers that the service gets.
     fn remove_unchecked(&self, request: &mut FilteredRequest<'_>) {
+        spellings::remove_untrusted(request, &route::MATCHED_ROUTE);
         if let Some(checked) = self.request_headers() {
             spellings::remove_unchecked(request.head, checked);
             for copy in &mut request.mirrors {

@@ -77,7 +77,8 @@ fn service_gets_pseudo_headers_with_and_without_a_list() {
         assert_eq!(all.get(name).map(String::as_str), Some(value), "{name}");
     }
     let listed = BTreeMap::from_iter(listed.iter().map(|(name, value)| (name.as_str(), value.as_str())));
-    assert_eq!(listed, BTreeMap::from_iter(pseudo.into_iter().chain([("x-a", "1")])));
+    let others = [("x-a", "1"), ("x-postern-matched-route", "HTTPRoute/shop/web")];
+    assert_eq!(listed, BTreeMap::from_iter(pseudo.into_iter().chain(others)));
 }
 
 #[test]

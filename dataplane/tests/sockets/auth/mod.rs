@@ -8,4 +8,5 @@ pub mod external_auth_grpc;
 mod outages;
 mod places;
 mod prefix;
+mod route;
 mod spellings;
