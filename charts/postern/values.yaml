@@ -56,6 +56,8 @@ ingress:
     configMap: ""
     # -- NAMESPACE/NAME:PORT of a Service that gets the requests that no Ingress matches
     defaultBackend: ""
+    # -- NAMESPACE/NAME:PORT of a Service that runs the blocking ModSecurity rules of Ingresses. See docs/guides/firewall.md
+    firewall: ""
   # -- Behave as ingress-nginx does, and serve its IngressClasses with `ingress.gateway`. Ingresses' namespaces are then not isolated
   dropIn: false
   # -- With `dropIn`: IngressClasses by name, each with its own `gateway`, `configMap` and other settings

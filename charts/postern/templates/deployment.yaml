@@ -82,6 +82,9 @@ spec:
             {{- with $annotations.defaultBackend }}
             - --ingress-default-backend={{ . }}
             {{- end }}
+            {{- with $annotations.firewall }}
+            - --ingress-firewall={{ . }}
+            {{- end }}
             {{- range .Values.ingress.waive }}
             - --ingress-waive={{ . }}
             {{- end }}

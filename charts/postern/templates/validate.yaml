@@ -36,10 +36,10 @@
 {{- with and (or .Values.ingress.enabled .Values.ingress.dropIn) .Values.ingress }}
 {{- $_ := set $needs "ingress.gateway" (list (and .gateway.name (.gateway.namespace | default $.Release.Namespace))) }}
 {{- range $name, $class := .classes }}
-{{- $_ = set $needs (print "ingress.classes." $name) (list .gateway .configMap .defaultBackend .defaultCertificate .tcpServices .udpServices .publishService) }}
+{{- $_ = set $needs (print "ingress.classes." $name) (list .gateway .configMap .defaultBackend .firewall .defaultCertificate .tcpServices .udpServices .publishService) }}
 {{- end }}
 {{- if and .annotations (or .annotations.enabled .dropIn) }}
-{{- $_ = set $needs "ingress.annotations" (list .annotations.configMap .annotations.defaultBackend) }}
+{{- $_ = set $needs "ingress.annotations" (list .annotations.configMap .annotations.defaultBackend .annotations.firewall) }}
 {{- end }}
 {{- end }}
 {{- range $value, $names := $needs }}

@@ -597,6 +597,7 @@ spec:
             - --ingress-annotations
             - --ingress-config-map=ingress-nginx/controller
             - --ingress-default-backend=ingress-nginx/pages:8080
+            - --ingress-firewall=ingress-nginx/firewall:8080
             - --host-owners
             - --cross-namespace-paths
             - --channel-address=[::]:15010

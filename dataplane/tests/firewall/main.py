@@ -1,4 +1,5 @@
-"""Checks the blocks of the firewall's guide, as they are written, in front of the quickstart's routes. Start it with `run`."""
+"""Checks the blocks of the firewall's guide, as they are written, in front of the quickstart's routes. Then compares
+Ingresses behind their firewall with an nginx that has their rules itself. Start it with `run`."""
 
 import http.server
 import json
@@ -8,16 +9,18 @@ import re
 import signal
 import subprocess
 import sys
+import textwrap
 import threading
 import zlib
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 
+import ingresses
 from rigs import running, wait_for_ports
 
 DOCS = Path(__file__).resolve().parents[3] / "docs"
-FIREWALL, BACKEND, GATEWAY, ADMIN = 8080, 8081, 8082, 8083
+FIREWALL, BACKEND, GATEWAY, ADMIN, REFERENCE = 8080, 8081, 8082, 8083, 8084
 WORD = "firewall-test"
 MIB = 1 << 20
 # How much a 1 GiB upload may add to the peak memory of Postern, or to that of the firewall, in bytes.
@@ -191,6 +194,82 @@ def check_outage(state: str, policy: str) -> None:
         expect("that is counted", re.findall(r'reason="auth_skipped".* (\d+)', metrics), ["1"])
 
 
+DOOR = ("-H", "X-Front-Door: 1")
+# The target and the options of each request that both proxies get.
+REQUESTS: dict[str, tuple[str, ...]] = {
+    "GET": ("/?q=tea", *DOOR),
+    "PUT": ("/", *DOOR, "-X", "PUT", "-d", "note=milk"),
+    "no header": ("/",),
+    "raw target": ("/private/a%20b?c", *DOOR),
+    "path": ("/closed?a", *DOOR),
+    "word in a query": (f"/?note={WORD}", *DOOR),
+    "word in a header": ("/", *DOOR, "-H", f"X_Note: {WORD}"),
+    "word in a body": ("/", *DOOR, "-d", f"rest={'tea+' * 20_000}&note={WORD}"),
+    "harmless body": ("/", *DOOR, "-d", "note=milk"),
+    "broken JSON": ("/", *DOOR, "-H", f"Content-Type: {JSON}", "-d", '{"note": '),
+    "address": ("/", *DOOR, "--interface", "127.0.0.7"),
+    "claimed address": ("/", *DOOR, "--interface", "127.0.0.7", "-H", "X-Real-IP: 127.0.0.1", "-H", "X-Forwarded-For: 127.0.0.1"),
+}
+# What each Ingress refuses. This keeps the comparison from passing with rules that do nothing.
+OF_CORE = {"PUT": 403, "broken JSON": 400}
+OF_ADDED = {"no header": 401, "raw target": 404, "path": 410, "word in a header": 409, "address": 451, "claimed address": 451}
+REFUSALS = {
+    "plain": OF_CORE,
+    "excluded": {"broken JSON": 400},
+    "added": {**OF_CORE, **OF_ADDED, "word in a query": 406, "word in a body": 406},
+}
+
+
+def verdict(port: int, name: str, target: str, *options: str) -> int:
+    url = f"http://127.0.0.1:{port}{target}"
+    return int(curl("-o", os.devnull, "-w", "%{http_code}", "--path-as-is", "-H", f"Host: {name}.test", *options, url))
+
+
+def check_ingresses(keys: ingresses.Settings, annotations: dict[str, ingresses.Settings]) -> None:
+    options = ["-f", "ingresses.yaml", "--ingress-drop-in", "--ingress-config-map=edge/settings"]
+    options.append("--ingress-firewall=edge/firewall:8080")
+    backends = [f"--backend={name}/web=http://127.0.0.1:{BACKEND}" for name in annotations]
+    binds = [f"--backend=edge/firewall=http://127.0.0.1:{FIREWALL}", f"--bind=80=127.0.0.1:{GATEWAY}", "--bind=443=127.0.0.1:0"]
+
+    def postern() -> AbstractContextManager[int]:
+        return server(Path("postern.log"), GATEWAY, sys.argv[1], "serve", *options, *backends, *binds)
+
+    def firewall() -> AbstractContextManager[int]:
+        command = [sys.argv[1], "from-ingress", *options, "--firewall-config"]
+        Path("nginx/nginx.conf").write_bytes(subprocess.run(command, capture_output=True, check=False).stdout)
+        for socket in Path("/run").glob("*.sock"):
+            socket.unlink()
+        return server(Path("nginx.log"), FIREWALL, "nginx")
+
+    Path("ingresses.yaml").write_text(ingresses.manifests(keys, annotations))
+    Path("nginx/reference.conf").write_text(ingresses.reference(keys, annotations, REFERENCE, BACKEND))
+    with firewall():
+        with postern(), server(Path("reference.log"), REFERENCE, "nginx", "-c", "/etc/nginx/reference.conf"):
+            for name in annotations:
+                ours = {what: verdict(GATEWAY, name, *request) for what, request in REQUESTS.items()}
+                theirs = {what: verdict(REFERENCE, name, *request) for what, request in REQUESTS.items()}
+                expect(f"{name}: the verdicts are those of nginx", ours, theirs)
+                expect(f"{name}: its refusals", {what: got for what, got in ours.items() if got != 200}, REFUSALS.get(name, {}))
+            [lenient] = re.findall(r'"excluded/web"\n *location = /(\w+)', Path("nginx/nginx.conf").read_text())
+            for target in (f"/{lenient}/", f"/../{lenient}/", f"/..%2F{lenient}/", f"//{lenient}/"):
+                got = verdict(GATEWAY, "plain", target, "-X", "PUT", "-H", f"X-Postern-Rules: {lenient}")
+                expect(f"a client cannot choose other rules with {target}", got in (400, 403), True)
+            for target in ("/", f"/{'0' * 32}/"):
+                got = verdict(FIREWALL, "plain", target, "-H", f"X-Postern-Rules: {lenient}")
+                expect(f"the firewall refuses {target}", got, 403)
+        snippet = annotations["excluded"]["modsecurity-snippet"] + "\n# edited"
+        edited = {**annotations, "excluded": {**annotations["excluded"], "modsecurity-snippet": snippet}}
+        Path("ingresses.yaml").write_text(ingresses.manifests(keys, edited))
+        with postern():
+            all_got = [verdict(GATEWAY, name, "/") for name in ("excluded", "plain")]
+            expect("an unknown digest closes only its Ingress", all_got, [403, 200])
+    with postern():
+        all_got = [verdict(GATEWAY, name, "/") for name in ("plain", "detecting", "off")]
+        expect("an outage closes only the Ingresses that block", all_got, [503, 200, 200])
+    with firewall(), postern():
+        expect("the edited Ingress is served once the firewall has its rules", verdict(GATEWAY, "excluded", "/"), 200)
+
+
 def main() -> None:
     # `run` has mounted this folder at /etc/nginx.
     Path("nginx/nginx.conf").write_text(block("nginx"))
@@ -211,6 +290,11 @@ def main() -> None:
         os.killpg(nginx, signal.SIGSTOP)
         check_outage("frozen", policy)
     check_outage("gone", policy)
+    [files] = re.findall(r"^ *cd /etc/nginx\n.*?(?=^ *```)", (DOCS / "guides/firewall.md").read_text(), re.MULTILINE | re.DOTALL)
+    subprocess.run(["sh", "-ec", textwrap.dedent(files)], check=True)
+    for source, (keys, annotations) in ingresses.INSTALLATIONS.items():
+        print(f"Ingresses with the rules of their {source}", flush=True)
+        check_ingresses(keys, annotations)
     if failures:
         logs = "".join(Path(name).read_text(errors="replace")[-8000:] for name in ("nginx.log", "postern.log"))
         sys.exit(f"{logs}\nfirewall: {len(failures)} checks have failed")

@@ -73,6 +73,8 @@ pub struct ClassSettings {
     pub config_map: Option<ObjectKey>,
     /// The Service and its port for the requests that no Ingress matches.
     pub default_backend: Option<(ObjectKey, u16)>,
+    /// The Service and its port that run the ModSecurity rules of Ingresses.
+    pub firewall: Option<(ObjectKey, u16)>,
     /// The Secret with the certificate for the hosts that have none.
     pub default_certificate: Option<ObjectKey>,
     /// Whether `ssl-passthrough` is applied, which it is by default.
@@ -114,6 +116,7 @@ impl ClassSettings {
             gateway: self.gateway.or(other.gateway),
             config_map: self.config_map.or(other.config_map),
             default_backend: self.default_backend.or(other.default_backend),
+            firewall: self.firewall.or(other.firewall),
             default_certificate: self.default_certificate.or(other.default_certificate),
             tcp_services: self.tcp_services.or(other.tcp_services),
             udp_services: self.udp_services.or(other.udp_services),

@@ -22,7 +22,7 @@ pub enum Treatment {
 use Treatment::{Changed, Converted, Guard, Tuning, Unsupported};
 
 const FASTCGI: &str = "put an HTTP server in front of the FastCGI backend";
-const FIREWALL: &str = "put a web application firewall in front of the Service";
+const FIREWALL: &str = "run the rules in a firewall, and name its Service with `--ingress-firewall`";
 
 /// An unknown annotation name that has one of these words was probably meant to keep clients out.
 pub const GUARD_WORDS: [&str; 8] =

@@ -9,6 +9,7 @@ use k8s_openapi::api::networking::v1::Ingress;
 use postern_api::{ingress as fields, kinds};
 use postern_config::ObjectKey;
 
+use super::firewall::{self, RuleSets};
 use super::{Cluster, Conversion, Converted, Finding, Options, Target, Verdict, convert};
 
 /// The number of Ingresses in each IngressClass that was not chosen for conversion.
@@ -49,6 +50,13 @@ impl<'a> Classes<'a> {
             *skipped.entry((*class).into()).or_default() += 1;
         }
         skipped
+    }
+
+    /// Returns the ModSecurity rules that the firewall needs for the chosen classes.
+    pub fn firewall_rules(&self, options: &Options) -> RuleSets {
+        let mut rules = RuleSets::new();
+        self.chosen.iter().flat_map(|(_, all)| all).for_each(|it| firewall::collect(it, options, &mut rules));
+        rules
     }
 
     /// Converts all chosen classes. Gateways are named after their class, and the first class gets the TCP and UDP services.

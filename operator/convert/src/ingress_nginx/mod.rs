@@ -13,6 +13,7 @@ pub mod catalog;
 mod classes;
 pub mod controller;
 mod demands;
+pub mod firewall;
 mod gateway;
 mod hosts;
 mod matches;

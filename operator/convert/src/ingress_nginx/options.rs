@@ -65,6 +65,8 @@ pub struct Options {
     pub default_certificate: Option<ObjectKey>,
     /// The Service of ingress-nginx's `--default-backend-service`, with its port.
     pub default_backend: Option<(ObjectKey, u16)>,
+    /// The Service that runs the ModSecurity rules of Ingresses, with its port.
+    pub firewall: Option<(ObjectKey, u16)>,
     /// The ConfigMap of ingress-nginx's `--tcp-services-configmap`.
     pub tcp_services: Option<ObjectKey>,
     /// The ConfigMap of ingress-nginx's `--udp-services-configmap`.
@@ -114,6 +116,7 @@ impl Options {
             knows_config_map: false,
             default_certificate: None,
             default_backend: None,
+            firewall: None,
             tcp_services: None,
             udp_services: None,
             is_portable: false,

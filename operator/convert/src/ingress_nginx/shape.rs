@@ -42,9 +42,9 @@ impl Shape {
         let own = annotations.clone().filter_map(|(name, value)| Some((name.strip_prefix(PREFIX)?, value)));
         // Skip the log formats: their variables, such as `$host`, are read by data planes and do not affect the conversion.
         let global = options.config_map.iter().filter(|(key, _)| !key.starts_with("log-format"));
-        let settings = own.chain(global.map(|(key, value)| (key.as_str(), value))).chain(
-            options.default_backend.iter().map(|(service, _)| ("default-backend", &service.namespace)),
-        );
+        let services = options.default_backend.iter().chain(&options.firewall);
+        let settings = own.chain(global.map(|(key, value)| (key.as_str(), value)));
+        let settings = settings.chain(services.map(|(service, _)| ("service", &service.namespace)));
         let settings = Vec::from_iter(settings.map(|(key, value)| (key, value.to_ascii_lowercase())));
         if options.mode.writes_manifests
             || !options.forbidden_secrets.is_empty()

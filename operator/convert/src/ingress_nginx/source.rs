@@ -12,6 +12,7 @@ use super::admission::{Admission, admit};
 use super::annotations::{Annotations, PREFIX, is_off, is_unclear, items, reference};
 use super::canary::Canary;
 use super::controller::WAIVED;
+use super::firewall::Rules;
 use super::others::{self, Place};
 use super::report::Report;
 use super::snippet::{Level, Reader, Snippet, forbidden, global};
@@ -46,6 +47,8 @@ pub(super) struct Source<'a> {
     pub(super) server_snippet: Result<Snippet, String>,
     /// The ConfigMap's `server-snippet` without the Ingress's, for the hosts to which the Ingress's own snippet does not apply.
     pub(super) global_snippet: Result<Snippet, String>,
+    /// The ModSecurity rules that the firewall runs for the Ingress, or advice if it cannot run them.
+    pub(super) firewall: Result<Option<Rules>, String>,
     /// Whether the Ingress has a creation timestamp, which manifests in files usually lack.
     pub(super) has_age: bool,
     /// Whether another Ingress uses one of the same Service ports with another protocol. It is set once all hosts are known.
@@ -135,6 +138,7 @@ impl<'a> Source<'a> {
         Some(Self {
             key,
             spec,
+            firewall: Rules::of(&annotations, options),
             annotations,
             admission,
             others,
@@ -171,6 +175,7 @@ impl<'a> Source<'a> {
     /// Returns whether an annotation of the Ingress may refuse requests, or asks for TLS with the backend.
     pub(super) fn is_guarded(&self) -> bool {
         self.annotations.wants_backend_tls()
+            || self.firewall != Ok(None)
             || self
                 .annotations
                 .iter()

@@ -92,7 +92,8 @@ impl Controllers {
         for (place, (workload, Controller { classes, settings: found, .. })) in
             self.in_order().into_iter().enumerate()
         {
-            let mut found = ClassSettings { gateway: Some(workload.clone()), ..found.clone() };
+            let firewall = settings.common.firewall.clone();
+            let mut found = ClassSettings { gateway: Some(workload.clone()), firewall, ..found.clone() };
             if place == 0 {
                 found = settings.common.clone().or(&ClassSettings { gateway: Some(common.clone()), ..found });
                 settings.common = ClassSettings { gateway: None, has_classless: None, ..found.clone() };

@@ -90,6 +90,11 @@ impl IngressOptions {
         self.annotations.ingress_drop_in
     }
 
+    /// Returns the value of `--ingress-firewall`.
+    pub fn firewall(&self) -> Option<(ObjectKey, u16)> {
+        self.annotations.ingress_firewall.clone()
+    }
+
     /// Returns a copy of the options with Ingresses and their annotations turned on. `implied` has further settings of
     /// ingress-nginx, which come from a command's own options.
     pub fn with_annotations(&self, mut implied: ClassSettings) -> Self {

@@ -31,6 +31,9 @@ pub struct Annotations {
     /// Service that gets the requests that no Ingress matches
     #[arg(long, value_name = "NAMESPACE/NAME:PORT", value_parser = service_port, requires = WITH_ANNOTATIONS)]
     ingress_default_backend: Option<(ObjectKey, u16)>,
+    /// Service that runs the blocking ModSecurity rules of Ingresses. Without it, their paths respond with 500
+    #[arg(long, value_name = "NAMESPACE/NAME:PORT", value_parser = service_port, requires = WITH_ANNOTATIONS)]
+    pub ingress_firewall: Option<(ObjectKey, u16)>,
     /// Serve this IngressClass, whatever its controller is, with settings of its own, as in
     /// `internal,gateway=edge/internal,config-map=edge/internal`. Can be repeated
     #[arg(long, value_name = "NAME,KEY=VALUE,...", value_parser = class, requires = "ingress_drop_in")]
@@ -60,6 +63,7 @@ impl Annotations {
             gateway: gateway.filter(|_| self.ingress_drop_in).cloned(),
             config_map: self.ingress_config_map.clone(),
             default_backend: self.ingress_default_backend.clone(),
+            firewall: self.ingress_firewall.clone(),
             default_certificate: certificate.filter(|_| self.ingress_drop_in).cloned(),
             ..ClassSettings::default()
         };
@@ -119,6 +123,7 @@ fn set(class: &mut ClassSettings, key: &str, value: &str) -> Result<(), &'static
         "gateway" => class.gateway = Some(object(value)?),
         "config-map" => class.config_map = Some(object(value)?),
         "default-backend" => class.default_backend = Some(service_port(value)?),
+        "firewall" => class.firewall = Some(service_port(value)?),
         "default-certificate" => class.default_certificate = Some(object(value)?),
         "ssl-passthrough" => class.has_passthrough = Some(boolean()?),
         "without-class" => class.has_classless = Some(boolean()?),
@@ -140,7 +145,7 @@ fn set(class: &mut ClassSettings, key: &str, value: &str) -> Result<(), &'static
         _ => {
             return Err(
                 "use one of the keys gateway, config-map, default-backend, default-certificate, ssl-passthrough, without-class, \
-                 class-annotation, catch-all, external-names, version, risk-level, modsecurity-files, \
+                 class-annotation, catch-all, external-names, version, risk-level, modsecurity-files, firewall, \
                  tcp-services, udp-services, publish-service, publish-status-address, update-status, health-check-path",
             );
         }

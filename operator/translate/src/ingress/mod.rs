@@ -9,5 +9,6 @@ pub use postern_api::ingress as fields;
 pub use postern_convert::ingress_nginx::{is_foreign_guard, unapplied_keys};
 
 pub use self::live::UNREAD_HOST;
+pub use self::live::converted::firewall_rules;
 pub use self::verdicts::verdicts;
 pub use crate::filters::own::check_settings;

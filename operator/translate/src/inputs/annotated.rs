@@ -23,6 +23,12 @@ impl Inputs<'_> {
         self.settings.mode().replaces_nginx && self.is_for_ingress.get()
     }
 
+    /// Returns whether an object that was converted from an Ingress names the Service of a class's firewall.
+    pub(crate) fn is_firewall(&self, target: &ObjectKey) -> bool {
+        let mut firewalls = self.settings.classes().filter_map(|class| class.firewall.as_ref());
+        self.is_for_ingress.get() && firewalls.any(|(service, _)| service == target)
+    }
+
     /// Returns whether a reference into another namespace is permitted because ingress-nginx would follow it.
     pub(super) fn needs_no_grant(&self, from: Referrer<'_>, kind: Kind, target: &ObjectKey) -> bool {
         if !self.settings.mode().shares_namespaces || !self.settings.watches(&target.namespace) {
@@ -41,6 +47,7 @@ impl Inputs<'_> {
                 .any(|class| class.opens_namespaces(class.config_map.as_ref().and_then(data)))
         };
         let is_of_ingress = self.is_for_ingress.get() || from.kind == Kind::Ingress;
-        is_of_ingress && (kind == Kind::Service || kind == Kind::Secret && is_open())
+        is_of_ingress
+            && (kind == Kind::Service && !self.is_firewall(target) || kind == Kind::Secret && is_open())
     }
 }

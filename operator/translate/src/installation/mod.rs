@@ -79,6 +79,17 @@ pub(crate) fn config_map(
     Ok(class.with_defaults(data.clone().unwrap_or_default()))
 }
 
+/// Returns the settings of a Gateway's Ingresses, and the options with which they are converted.
+pub(crate) fn options<'a>(
+    inputs: &Inputs<'a>,
+    gateway: &ObjectKey,
+) -> Result<(&'a ClassSettings, Options), Refusal> {
+    let Some((annotations, class)) = inputs.settings.annotations.as_ref().zip(of(inputs, gateway)) else {
+        return Err(Reason::InvalidParameters.because(format!("no IngressClass names Gateway `{gateway}`")));
+    };
+    Ok((class, annotations.options(class, config_map(inputs, class)?)))
+}
+
 /// Returns the default backend of a class. While its Service does not exist, ingress-nginx responds as if it had none.
 pub(crate) fn default_backend<'c>(
     settings: &Settings,
@@ -104,6 +115,7 @@ impl Annotations {
             config_map,
             knows_config_map: class.config_map.is_some(),
             default_backend: class.default_backend.clone(),
+            firewall: class.firewall.clone(),
             mode: self.mode(),
             allows_external_names: class.allows_external_names.unwrap_or(true),
             has_passthrough: class.has_passthrough.unwrap_or(true),

@@ -8,10 +8,10 @@ use postern_convert::ingress_nginx::{Finding, Skipped, config_map_findings};
 use postern_input::Input;
 use postern_input::origin::Origin;
 use postern_output::failure::{Failure, Message, Verdict};
-use postern_translate::ingress::{fields, verdicts};
+use postern_translate::ingress::{fields, firewall_rules, verdicts};
 use postern_translate::snapshot::{ClassSettings, Snapshot};
 
-use super::{Args, general, report};
+use super::{Args, firewall, general, report};
 
 /// Whether the annotations of the Ingresses that Postern would serve, and the ConfigMap keys of their classes, are supported.
 pub(super) struct Judged {
@@ -73,6 +73,9 @@ pub(super) fn run(args: &Args) -> Result<Verdict, Failure> {
     if ingresses.is_empty() {
         let message = Message::new("nothing to judge: the input has no Ingress that Postern would serve");
         return Err(Failure::Unreadable(message.hint("check the input, and --namespace")));
+    }
+    if args.firewall_config {
+        firewall::print(&firewall_rules(&input.snapshot))?;
     }
     let summary = judged.summary();
     let is_drop_in = input.snapshot.settings.annotations.as_ref().is_some_and(|settings| settings.is_drop_in);

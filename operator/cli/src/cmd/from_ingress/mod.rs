@@ -1,6 +1,7 @@
 //! `postern from-ingress`: objects of the Gateway API and of Postern that respond as Ingresses do with ingress-nginx.
 
 mod controller;
+mod firewall;
 mod general;
 mod live;
 mod read;
@@ -9,6 +10,7 @@ mod report;
 
 use std::collections::BTreeSet;
 
+use clap::builder::Resettable;
 use postern_config::ObjectKey;
 use postern_convert::ingress_nginx::{
     Classes, Cluster, Conversion, Converted, Options, Skipped, Target, backends_of, config_map_findings,
@@ -60,6 +62,7 @@ const CONTROLLER: &str = "Settings of ingress-nginx";
 #[command(after_help = HELP, mut_args(hide_serving_options))]
 #[command(mut_arg("ingress_drop_in", |arg| arg.hide(false).help(DROP_IN).conflicts_with_all(OF_OBJECTS)))]
 #[command(mut_arg("ingress_class", |arg| arg.hide(false)), mut_arg("ingress_waive", |arg| arg.hide(false)))]
+#[command(mut_arg("ingress_firewall", |arg| arg.hide(false).requires(Resettable::Reset)))]
 pub struct Args {
     #[command(flatten)]
     origin: Origin,
@@ -88,6 +91,9 @@ pub struct Args {
     /// Convert nothing, and give the verdicts for serving the Ingresses as they are with their annotations
     #[arg(long, conflicts_with_all = OF_OBJECTS, conflicts_with = "controller")]
     live: bool,
+    /// Print the nginx.conf with the ModSecurity rules for the Service of --ingress-firewall, instead of manifests or values
+    #[arg(long, conflicts_with_all = ["keep", "output"])]
+    firewall_config: bool,
     /// Output format. text and yaml print manifests, and json prints the objects, the verdicts and a summary
     #[arg(short, long, value_enum, default_value_t)]
     output: Format,
@@ -157,7 +163,10 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
             String::new,
         )?;
     } else {
-        postern_output::stdout(&report::yaml(&objects, &findings)?)?;
+        match args.firewall_config {
+            true => firewall::print(&classes.firewall_rules(&options))?,
+            false => postern_output::stdout(&report::yaml(&objects, &findings)?)?,
+        }
         general::lines(&differences).for_each(|line| postern_output::stderr(&line));
         report::lines(&findings).iter().for_each(|line| postern_output::stderr(line));
         postern_output::stderr(&summary.line());
@@ -177,6 +186,7 @@ impl Args {
             knows_config_map: self.config_map.is_some(),
             default_certificate: self.default_certificate.clone(),
             default_backend: self.default_backend.clone(),
+            firewall: self.origin.files().options.ingresses.firewall(),
             tcp_services: self.tcp_services.clone(),
             udp_services: self.udp_services.clone(),
             is_portable: self.portable,

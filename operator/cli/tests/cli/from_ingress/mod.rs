@@ -4,6 +4,7 @@ mod backends;
 mod behind_proxy;
 mod controller;
 mod drop_in;
+mod firewall;
 mod hosts;
 mod installation;
 mod report;

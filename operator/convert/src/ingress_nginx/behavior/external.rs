@@ -211,6 +211,7 @@ pub(super) fn plain_location<'a>(draft: &Draft<'a>, target: &str) -> Option<&'a 
             && found.source.snippet.as_ref().is_ok_and(|own| {
                 is_inert(own) && own.request_headers.is_empty() && own.input_headers.is_empty()
             })
+            && found.source.firewall == Ok(None)
             && !may_be_shadowed;
     let is_own = draft.options.mode.writes_manifests
         || draft.options.mode.shares_namespaces

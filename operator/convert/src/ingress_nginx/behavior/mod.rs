@@ -10,6 +10,7 @@ mod certificates;
 mod cors;
 mod draft;
 mod external;
+mod firewall;
 mod forwarding;
 mod headers;
 mod limits;
@@ -64,6 +65,7 @@ pub(super) fn of_location(draft: &mut Draft<'_>) {
     }
     certificates::apply(draft);
     blocked::apply(draft);
+    firewall::apply(draft, true);
 }
 
 /// Converts the nginx location that sends the requests for hosts without an Ingress to ingress-nginx's default backend.
@@ -83,6 +85,7 @@ pub(super) fn of_default_backend(draft: &mut Draft<'_>) {
         deny_other_spellings(draft);
     }
     blocked::apply(draft);
+    firewall::apply(draft, false);
 }
 
 /// Returns the policies for a redirect that nginx sends before choosing a location. They only set the response headers that the
@@ -147,6 +150,7 @@ pub(super) fn of_block<'a>(draft: &mut Draft<'a>, block: &'a Block, is_nested: b
     }
     certificates::apply(draft);
     blocked::apply(draft);
+    firewall::apply(draft, is_nested);
 }
 
 /// Reports the problems that affect all locations of an Ingress and its host. Returns the `server-snippet`, with its origin.

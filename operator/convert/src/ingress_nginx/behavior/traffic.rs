@@ -23,7 +23,7 @@ const COMPRESSED_TYPES: &str = "application/atom+xml application/javascript appl
 /// Adds the TrafficPolicy settings of a location. `is_early` means that nginx responds before it chooses a location, and so does
 /// not apply the location's body limit.
 pub(super) fn apply(draft: &mut Draft<'_>, is_early: bool) {
-    let limit = draft.parsed("proxy-body-size", size).or_else(|| default_limit(draft));
+    let limit = body_limit(draft);
     let is_limited = !(is_early && draft.options.mode.replaces_nginx);
     let settings = [
         ("requestBody", limit.as_ref().filter(|_| is_limited).map(request_body)),
@@ -49,6 +49,11 @@ pub(super) fn of_default_backend(draft: &mut Draft<'_>) {
     if options.setting("proxy-request-buffering").and_then(switch) != Some(false) {
         draft.policies.default_backend.insert("requestBuffer".into(), buffer_for(Some(&limit)));
     }
+}
+
+/// Returns the size of the largest body that a location takes, where 0 stands for any.
+pub(super) fn body_limit(draft: &mut Draft<'_>) -> Option<Size> {
+    draft.parsed("proxy-body-size", size).or_else(|| default_limit(draft))
 }
 
 fn default_limit(draft: &Draft<'_>) -> Option<Size> {

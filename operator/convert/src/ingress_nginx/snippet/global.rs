@@ -5,12 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Level, Reader, Snippet, parse};
 use crate::ingress_nginx::annotations::{Annotations, boolean, means_no, networks};
+use crate::ingress_nginx::firewall::Rules;
 use crate::ingress_nginx::{Options, Verdict};
 
 type Data = BTreeMap<String, String>;
 
 /// The ConfigMap key that loads ModSecurity's OWASP rules. The equivalent annotation has another name.
-const CORE_RULES: &str = "enable-owasp-modsecurity-crs";
+pub(in crate::ingress_nginx) const CORE_RULES: &str = "enable-owasp-modsecurity-crs";
 const OF_FIREWALL: [&str; 5] = [
     "enable-modsecurity",
     "enable-owasp-core-rules",
@@ -19,8 +20,12 @@ const OF_FIREWALL: [&str; 5] = [
     "modsecurity-transaction-id",
 ];
 
+const IN_FIREWALL: &str = "the firewall runs the rules once it has the output of `from-ingress --firewall-config`; rules on \
+                           responses are not supported, and bodies over 4 MiB get 413";
+const NOT_IN_FIREWALL: &str = "attacks are no longer logged, because the firewall runs only rules that block";
+
 /// The ModSecurity rule files of ingress-nginx's image, none of which turns blocking on.
-const KNOWN_RULES: [&str; 2] =
+pub(in crate::ingress_nginx) const KNOWN_RULES: [&str; 2] =
     ["/etc/nginx/modsecurity/modsecurity.conf", "/etc/nginx/owasp-modsecurity-crs/"];
 
 /// The variables that ingress-nginx's template sets, and that snippets may change.
@@ -56,18 +61,27 @@ pub(in crate::ingress_nginx) fn of_key(key: &str, options: &Options) -> Option<V
     })
 }
 
-/// Returns what to report about a ModSecurity setting; `None` if it may block a request of an Ingress with these annotations.
+/// Returns what to report about a ModSecurity setting; `None` if it may block a request of an Ingress with these annotations,
+/// and there is no firewall to do so.
 pub(in crate::ingress_nginx) fn of_setting(
     name: &str,
     value: &str,
     annotations: &Annotations<'_>,
     options: &Options,
 ) -> Option<Verdict> {
-    if OF_FIREWALL.contains(&name) && !means_no(value) { of_firewall(annotations, options) } else { None }
+    if !OF_FIREWALL.contains(&name) || means_no(value) {
+        return None;
+    }
+    let is_sent = || Rules::of(annotations, options) != Ok(None);
+    let with_firewall = |_| Verdict::Changed(if is_sent() { IN_FIREWALL } else { NOT_IN_FIREWALL }.into());
+    if_left_out(annotations, options).or_else(|| options.firewall.as_ref().map(with_firewall))
 }
 
 /// Returns what to report about leaving ModSecurity out; `None` if ModSecurity may block requests.
-fn of_firewall(annotations: &Annotations<'_>, options: &Options) -> Option<Verdict> {
+pub(in crate::ingress_nginx) fn if_left_out(
+    annotations: &Annotations<'_>,
+    options: &Options,
+) -> Option<Verdict> {
     let data = &options.config_map;
     let is_global = !means_no(setting(data, "enable-modsecurity"));
     let own = annotations.get("enable-modsecurity");
@@ -100,7 +114,7 @@ fn of_firewall(annotations: &Annotations<'_>, options: &Options) -> Option<Verdi
 
 /// Returns whether ModSecurity rules turn the engine on, or include others that might. A single quote can end the rules and
 /// inject nginx directives.
-fn may_block(rules: &str) -> bool {
+pub(in crate::ingress_nginx) fn may_block(rules: &str) -> bool {
     let leaves_rules = rules.split('\'').skip(1).any(|rest| rest.trim_start().starts_with(';'));
     let lines: Vec<&str> = rules.lines().filter(|line| !line.trim_start().starts_with('#')).collect();
     let text = lines.join(" ").to_ascii_lowercase().replace(['"', '\'', '\\', '=', ','], " ");

@@ -10,7 +10,7 @@ use postern_api::types::{
 use postern_config::access::header_list::Patterns;
 use postern_config::{
     AdmissionCache, AppProtocol, AuthService, BackendKey, ExternalAuth, ExternalCheck, ForwardAuth,
-    GrpcAuthService, HttpAuthService, SignIn,
+    GrpcAuthService, HttpAuthService, ObjectKey, SignIn,
 };
 
 use super::{Draft, auth_request, headers, requests};
@@ -30,7 +30,13 @@ pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &ExternalAuthorizatio
     let forwarded =
         forward_auth.as_ref().map(|it| (it, copied(draft, "forwardAuth", &it.allowed_response_headers)));
     let http = http.as_ref().map(|it| (it, copied(draft, "http", &it.allowed_response_headers)));
-    let found = resolve(draft, "external.backendRef", backend_ref);
+    // The administrator has named the firewall, so asking it needs no ReferenceGrant. No annotation but ModSecurity's becomes an
+    // `http` check, so an Ingress cannot use this exception for `auth-url`.
+    let is_firewall = |namespace: &&str| {
+        http.is_some() && draft.inputs.is_firewall(&ObjectKey::new(*namespace, backend_ref.name.as_str()))
+    };
+    let namespace = backend_ref.namespace.as_deref().filter(is_firewall).unwrap_or(draft.namespace);
+    let found = resolve(draft, namespace, "external.backendRef", backend_ref);
     let max_body = forward_body.as_ref().map(|body| body.max_size).filter(|size| *size > 0);
     if max_body > Some(MAX_BODY) {
         draft.refuse(format!("`external.forwardBody.maxSize` is too large: set it to {MAX_BODY} or less"));
@@ -147,13 +153,14 @@ fn copied(draft: &mut Draft<'_, '_>, kind: &str, wanted: &[String]) -> Vec<Strin
     names
 }
 
-/// Follows the reference to a Service in `field`, if ReferenceGrants allow it.
+/// Follows the reference to a Service in `field`, if ReferenceGrants allow that for a policy in `namespace`.
 pub(super) fn resolve(
     draft: &mut Draft<'_, '_>,
+    namespace: &str,
     field: &str,
     wanted: &ServiceReference,
 ) -> Option<(BackendKey, AppProtocol)> {
-    let from = Referrer { kind: draft.kind, namespace: draft.namespace };
+    let from = Referrer { kind: draft.kind, namespace };
     let found = backend::resolve(draft.inputs, from, &wanted.into());
     let record = |Refusal { reason, message }| {
         let message = format!("`{field}` cannot be used. {message}");

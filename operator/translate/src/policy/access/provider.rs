@@ -32,7 +32,8 @@ pub(super) fn translate(
     match wanted.map_or((&None, &None), |it| (&it.backend_ref, &it.ca_certificate_ref)) {
         (None, None) => {}
         (Some(backend), None) => {
-            let (key, protocol) = external::resolve(draft, &format!("{field}.provider.backendRef"), backend)?;
+            let field = format!("{field}.provider.backendRef");
+            let (key, protocol) = external::resolve(draft, draft.namespace, &field, backend)?;
             (provider.backend, provider.protocol) = (Some(key), protocol);
         }
         (None, Some(map)) => {

@@ -62,13 +62,14 @@ struct Entry<'a> {
 ///
 /// Fails if a controller is not found, has its own prefix for annotations, or has only classes that go to other controllers.
 pub(super) fn run(
-    Args { origin, controller: names, keep, output: format, .. }: &Args,
+    Args { origin, controller: names, keep, firewall_config, output: format, .. }: &Args,
 ) -> Result<Verdict, Failure> {
     let (found, of_files) = Found::read(origin, *keep)?;
     let controllers = names.iter().map(|name| found.controller(name)).collect::<Result<Vec<_>, _>>()?;
     let claims = controllers.iter().zip(classes::share(&found, &controllers));
     let replacements = claims.map(|(controller, claim)| replace(&found, controller, claim));
-    let replacements = replacements.collect::<Result<Vec<_>, _>>()?;
+    let mut replacements = replacements.collect::<Result<Vec<_>, _>>()?;
+    replacements.iter_mut().for_each(|it| it.class.firewall = origin.files().options.ingresses.firewall());
     if *keep {
         print_kept(&replacements, *format)?;
         return Ok(if found.is_incomplete {
@@ -98,7 +99,9 @@ pub(super) fn run(
         let report = Report { values: &values, objects: &objects, verdicts, summary: &summary, ingresses };
         postern_output::print(*format, || report, String::new)?;
     } else {
-        postern_output::stdout(&conversion::document(&comments(&replacements, &findings), &values)?)?;
+        let document = conversion::document(&comments(&replacements, &findings), &values)?;
+        let rules = firewall_config.then(|| postern_translate::ingress::firewall_rules(&input.snapshot));
+        rules.as_ref().map_or_else(|| postern_output::stdout(&document), super::firewall::print)?;
         let open = judged.findings.iter().filter(|finding| !finding.verdict.is_same());
         report::grouped(findings.iter().chain(open)).iter().for_each(|line| postern_output::stderr(line));
         postern_output::stderr(&general::overview(general::OF_DROP_IN));

@@ -215,8 +215,8 @@ fn judge_mounts(to: &mut Replacement<'_>) {
             path.strip_prefix(folder).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
         };
         let verdict = if modsecurity_mounts(&controller.container).any(|other| other == path) {
-            let fix = "its files may make ModSecurity block requests, so the paths that have it turned on return 500: put a web \
-                       application firewall in front of the Services, or remove `modsecurityFiles` from the values if it only detects";
+            let fix = "its files may make ModSecurity block requests, so the paths that have it turned on return 500 without \
+                       `--ingress-firewall`: copy them there, or remove `modsecurityFiles` from the values if it only detects";
             Verdict::Unsupported(fix.into())
         } else if is_below("/etc/nginx/template") {
             let fix = "Postern behaves as the template of ingress-nginx does, so it lacks any guard that yours adds: express \

@@ -48,6 +48,8 @@ struct ClassValues {
     #[serde(skip_serializing_if = "Option::is_none")]
     default_backend: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    firewall: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     default_certificate: Option<ObjectKey>,
     ssl_passthrough: bool,
     without_class: bool,
@@ -84,6 +86,7 @@ impl From<ClassSettings> for ClassValues {
             gateway: settings.gateway,
             config_map: settings.config_map,
             default_backend: settings.default_backend.map(|(name, port)| format!("{name}:{port}")),
+            firewall: settings.firewall.map(|(name, port)| format!("{name}:{port}")),
             default_certificate: settings.default_certificate,
             ssl_passthrough: settings.has_passthrough == Some(true),
             without_class: settings.has_classless == Some(true),

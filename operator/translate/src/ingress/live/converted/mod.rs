@@ -25,6 +25,7 @@ use k8s_openapi::jiff::Timestamp;
 use postern_api::types::Ingress;
 use postern_config::{MadeUpIngress, ObjectKey};
 use postern_convert::accepted::Accepted;
+use postern_convert::ingress_nginx::firewall::{self, RuleSets};
 
 pub(super) use self::groups::Member;
 use self::groups::{Group, Partition};
@@ -167,6 +168,20 @@ impl Conversions {
     pub(crate) fn share(&self, ingress: &ObjectKey) -> Option<&Arc<Share>> {
         self.shares.get(ingress)
     }
+}
+
+/// Returns the ModSecurity rules that the firewalls of all classes need for the Ingresses that are ours.
+pub fn firewall_rules(snapshot: &Snapshot) -> RuleSets {
+    let (own, mut rules) = (own_inputs(snapshot), RuleSets::new());
+    let inputs = Inputs::new(&own, &mut Previous::default());
+    for (key, ingress) in inputs.all::<Ingress>().iter().filter(|(key, _)| !MadeUpIngress::BuiltIn.is(key)) {
+        if let Some(Member { gateway: Ok(gateway), .. }) = Member::new(&inputs, key, ingress)
+            && let Ok((_, options)) = installation::options(&inputs, &gateway)
+        {
+            firewall::collect(ingress, &options, &mut rules);
+        }
+    }
+    rules
 }
 
 /// Returns whether Ingresses are served with their annotations.

@@ -140,12 +140,7 @@ fn converted(
     common: &Common,
     verdicts: &mut Verdicts,
 ) -> Result<Read, Refusal> {
-    let Some((annotations, class)) =
-        inputs.settings.annotations.as_ref().zip(installation::of(inputs, gateway))
-    else {
-        return Err(Reason::InvalidParameters.because(format!("no IngressClass names Gateway `{gateway}`")));
-    };
-    let options = annotations.options(class, installation::config_map(inputs, class)?);
+    let (class, options) = installation::options(inputs, gateway)?;
     let ingresses = members.iter().map(|(key, ingress)| (*key, &**ingress));
     let visible = Visible::new(inputs, ingresses, class, &options.config_map);
     // Only a wildcard host needs rules that keep its unmatched paths from a catch-all Ingress. An exact host has dedicated
