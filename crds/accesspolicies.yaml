@@ -1585,6 +1585,10 @@ spec:
               rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || !has(self.addresses) || !has(self.addresses.deny) || size(self.addresses.deny) > 5000 || self.addresses.deny.all(n, n.matches(':|^((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.]|$|/([12]?[0-9]|3[0-2])$)){4}$'))"
             - message: trustedAddresses must have networks such as 10.0.0.0/8, or single addresses
               rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || !has(self.trustedAddresses) || size(self.trustedAddresses) > 5000 || self.trustedAddresses.all(n, n.matches(':|^((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.]|$|/([12]?[0-9]|3[0-2])$)){4}$'))"
+            - message: >-
+                external.onFailure cannot be Allow in a policy for a GatewayClass, since each
+                team can cut its pods off from the service
+              rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || !has(self.external) || !has(self.external.onFailure) || self.external.onFailure != 'Allow'"
           status:
             description: The state of the object, as controllers report it.
             properties:

@@ -462,6 +462,10 @@ spec:
                 a policy for a GatewayClass can target only GatewayClasses, at most 16, and
                 without sectionName
               rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || (size(self.targetRefs) <= 16 && (!has(self.targetSelectors) || size(self.targetSelectors) == 0) && self.targetRefs.all(t, t.kind == 'GatewayClass' && !has(t.sectionName)))"
+            - message: >-
+                service.onFailure cannot be Allow in a policy for a GatewayClass, since each
+                team can cut its pods off from the service
+              rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || !has(self.service) || !has(self.service.onFailure) || self.service.onFailure != 'Allow'"
           status:
             description: The state of the object, as controllers report it.
             properties:
