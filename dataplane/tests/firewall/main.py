@@ -206,6 +206,8 @@ REQUESTS: dict[str, tuple[str, ...]] = {
     "word in a header": ("/", *DOOR, "-H", f"X_Note: {WORD}"),
     "word in a body": ("/", *DOOR, "-d", f"rest={'tea+' * 20_000}&note={WORD}"),
     "harmless body": ("/", *DOOR, "-d", "note=milk"),
+    "word in chunks": ("/", *DOOR, "-H", "Transfer-Encoding: chunked", "-d", f"note={WORD}"),
+    "harmless chunks": ("/", *DOOR, "-H", "Transfer-Encoding: chunked", "-d", "note=milk"),
     "broken JSON": ("/", *DOOR, "-H", f"Content-Type: {JSON}", "-d", '{"note": '),
     "address": ("/", *DOOR, "--interface", "127.0.0.7"),
     "claimed address": ("/", *DOOR, "--interface", "127.0.0.7", "-H", "X-Real-IP: 127.0.0.1", "-H", "X-Forwarded-For: 127.0.0.1"),
@@ -216,7 +218,7 @@ OF_ADDED = {"no header": 401, "raw target": 404, "path": 410, "word in a header"
 REFUSALS = {
     "plain": OF_CORE,
     "excluded": {"broken JSON": 400},
-    "added": {**OF_CORE, **OF_ADDED, "word in a query": 406, "word in a body": 406},
+    "added": {**OF_CORE, **OF_ADDED, "word in a query": 406, "word in a body": 406, "word in chunks": 406},
 }
 
 
