@@ -91,9 +91,6 @@ impl Assembly {
             let [old, new] =
                 [change.old, change.new].map(|it| Vec::from_iter(it.and_then(|it| it.backend())));
             self.refer(old, new);
-            // The mode of a class's limit decides whether the hosts of Ingresses may pass TLS through.
-            self.outdated.listener_policies |=
-                change.differs_in(|it| it.audits) && change.new.is_some_and(|it| it.is_of_class);
         }
         self.outdated.listener_policies |= before.listeners != limits.listeners;
     }
@@ -241,10 +238,7 @@ impl Assembly {
         let is_passed_through = names.iter().any(|route| route.kind == RouteKind::Tls);
         let (listener, credentials) = match names {
             [] => (None, None),
-            _ if is_passed_through => {
-                let has_class_guard = self.config.has_class_guard(ListenerParts::of(&name).origin);
-                (passthrough::listener(&self.base, &name, has_class_guard), None)
-            }
+            _ if is_passed_through => (passthrough::listener(&self.base, &self.config, &name), None),
             _ => {
                 let clients = names.iter().find_map(|name| routes.peek(name)?.clients.as_deref());
                 let tls = names.iter().find_map(|name| routes.peek(name)?.tls.as_deref());

@@ -35,19 +35,17 @@ pub(super) fn attach(attachments: &mut Vec<Attachment>, listeners: &[Arc<ParentL
 
 /// Returns the dedicated listener that passes the TLS of one host through; `None` if a more specific listener of the Gateway has
 /// the host. If the Gateway's listener validates clients or has filters, access policies or a guard of its class, the new
-/// listener closes all connections, because passthrough would get around those checks.
-pub(crate) fn listener(
-    gateway: &Config,
-    name: &ListenerName,
-    has_class_guard: bool,
-) -> Option<Arc<Listener>> {
+/// listener closes all connections, because passthrough would get around those checks. `whole` has the policies.
+pub(crate) fn listener(gateway: &Config, whole: &Config, name: &ListenerName) -> Option<Arc<Listener>> {
     let parts = ListenerParts::of(name);
     let (origin, hostname) = (parts.origin, parts.hostname());
     let found = gateway.listeners.get(origin)?;
     let (_, validation) = found.protocol.termination()?;
     Listeners::new(gateway).taker(found.port, hostname.as_ref()).filter(|taker| *taker == origin)?;
-    let has_checks =
-        has_class_guard || validation.is_some() || !found.filters.is_empty() || !found.guards.is_empty();
+    // A policy of the class that only audits must not stop any team's traffic.
+    let is_own = |name: &String| whole.access_policies.get(name).is_none_or(|policy| !policy.is_of_class);
+    let is_guarded = whole.has_class_guard(origin) || found.guards.levels.iter().flatten().any(is_own);
+    let has_checks = validation.is_some() || !found.filters.is_empty() || is_guarded;
     let protocol = if has_checks { Protocol::Reserved } else { Protocol::TlsPassthrough };
     Some(Arc::new(Listener::new(found.port, protocol, hostname)))
 }

@@ -464,7 +464,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"dataPlane\":{\"http3\":{}},\"existingService\":{\"gateway\":\"behind\",\"name\":\"old\",\"namespace\":\"edge\",\"selector\":{\"app\":\"old\"}},\"guards\":{\"class\":\"edge/shared\"}}"
+          postern.dev/listener-limits: "{\"dataPlane\":{\"http3\":{}},\"existingService\":{\"gateway\":\"behind\",\"name\":\"old\",\"namespace\":\"edge\",\"selector\":{\"app\":\"old\"}},\"guards\":{\"class\":\"shared\",\"policyNamespace\":\"edge\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: behind-shared
@@ -790,7 +790,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"daemonSet\":{\"ports\":[443,444,445,446]},\"dataPlane\":{\"http3\":{}},\"guards\":{\"class\":\"edge/nodes\",\"hiddenClients\":{\"ofConnections\":[443,444,445,\"445/udp\",446],\"ofRequests\":[443,444,445,446]}}}"
+          postern.dev/listener-limits: "{\"daemonSet\":{\"ports\":[443,444,445,446]},\"dataPlane\":{\"http3\":{}},\"guards\":{\"class\":\"nodes\",\"hiddenClients\":{\"ofConnections\":[443,444,445,\"445/udp\",446],\"ofRequests\":[443,444,445,446]},\"policyNamespace\":\"edge\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: web-nodes

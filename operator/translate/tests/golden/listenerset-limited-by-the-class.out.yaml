@@ -326,7 +326,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"guards\":{\"class\":\"infra/postern\"},\"listenerSets\":{\"ports\":[80,443,8080],\"protocols\":[\"HTTP\",\"HTTPS\"]}}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\",\"policyNamespace\":\"infra\"},\"listenerSets\":{\"ports\":[80,443,8080],\"protocols\":[\"HTTP\",\"HTTPS\"]}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: web-postern

@@ -301,7 +301,7 @@ workloads:
           container.apparmor.security.beta.kubernetes.io/postern: unconfined
           example.com/budget: "7"
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"guards\":{\"class\":\"infra/postern\"}}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\",\"policyNamespace\":\"infra\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: plain-postern
@@ -560,7 +560,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"guards\":{\"class\":\"infra/postern\"}}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\",\"policyNamespace\":\"infra\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: special-postern

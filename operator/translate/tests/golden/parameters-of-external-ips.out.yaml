@@ -334,7 +334,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"guards\":{\"class\":\"infra/postern\",\"hiddenClients\":{\"ofConnections\":[80],\"ofRequests\":[80]}}}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\",\"hiddenClients\":{\"ofConnections\":[80],\"ofRequests\":[80]},\"policyNamespace\":\"infra\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: own-postern
@@ -574,7 +574,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"guards\":{\"class\":\"infra/postern\"}}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\",\"policyNamespace\":\"infra\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: private-postern
@@ -814,7 +814,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"guards\":{\"class\":\"infra/postern\"}}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\",\"policyNamespace\":\"infra\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: inherits-postern

@@ -311,7 +311,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: inside-postern
@@ -551,7 +551,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: recreated-postern
@@ -794,7 +794,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: slow-postern

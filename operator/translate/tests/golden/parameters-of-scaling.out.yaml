@@ -355,7 +355,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"guards\":{\"class\":\"infra/postern\"}}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\",\"policyNamespace\":\"infra\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: fixed-postern
@@ -695,7 +695,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"guards\":{\"class\":\"infra/postern\"}}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\",\"policyNamespace\":\"infra\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: scaled-postern

@@ -316,7 +316,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: in-conflict-postern
@@ -605,7 +605,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"dataPlane\":{\"adminPort\":9021,\"metricsPort\":10254}}"
+          postern.dev/listener-limits: "{\"dataPlane\":{\"adminPort\":9021,\"metricsPort\":10254},\"guards\":{\"class\":\"postern\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: moved-postern

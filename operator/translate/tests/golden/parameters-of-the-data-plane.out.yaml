@@ -303,7 +303,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"guards\":{\"class\":\"shop/postern\"}}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\",\"policyNamespace\":\"shop\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: web-postern

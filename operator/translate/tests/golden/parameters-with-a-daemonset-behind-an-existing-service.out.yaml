@@ -280,7 +280,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"daemonSet\":{\"ports\":[80]},\"existingService\":{\"gateway\":\"web\",\"name\":\"old\",\"namespace\":\"listed\",\"selector\":{\"app.kubernetes.io/name\":\"old\"}},\"guards\":{\"class\":\"listed/listed\"}}"
+          postern.dev/listener-limits: "{\"daemonSet\":{\"ports\":[80]},\"existingService\":{\"gateway\":\"web\",\"name\":\"old\",\"namespace\":\"listed\",\"selector\":{\"app.kubernetes.io/name\":\"old\"}},\"guards\":{\"class\":\"listed\",\"policyNamespace\":\"listed\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: web-listed
@@ -502,7 +502,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"daemonSet\":{\"ports\":null},\"existingService\":{\"gateway\":\"web\",\"name\":\"old\",\"namespace\":\"unlisted\",\"selector\":{\"app.kubernetes.io/name\":\"old\"}},\"guards\":{\"class\":\"unlisted/unlisted\"}}"
+          postern.dev/listener-limits: "{\"daemonSet\":{\"ports\":null},\"existingService\":{\"gateway\":\"web\",\"name\":\"old\",\"namespace\":\"unlisted\",\"selector\":{\"app.kubernetes.io/name\":\"old\"}},\"guards\":{\"class\":\"unlisted\",\"policyNamespace\":\"unlisted\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: web-unlisted

@@ -283,7 +283,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"daemonSet\":{\"ports\":[80,443]},\"guards\":{\"class\":\"infra/postern\"}}"
+          postern.dev/listener-limits: "{\"daemonSet\":{\"ports\":[80,443]},\"guards\":{\"class\":\"postern\",\"policyNamespace\":\"infra\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: private-postern
@@ -508,7 +508,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"daemonSet\":{\"ports\":[80,443]},\"guards\":{\"class\":\"infra/postern\"}}"
+          postern.dev/listener-limits: "{\"daemonSet\":{\"ports\":[80,443]},\"guards\":{\"class\":\"postern\",\"policyNamespace\":\"infra\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: web-postern

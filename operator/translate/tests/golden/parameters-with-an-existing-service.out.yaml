@@ -355,7 +355,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"existingService\":{\"gateway\":\"web\",\"name\":\"old\",\"namespace\":\"edge\",\"selector\":{\"app.kubernetes.io/name\":\"old\"}},\"guards\":{\"class\":\"infra/shared\"}}"
+          postern.dev/listener-limits: "{\"existingService\":{\"gateway\":\"web\",\"name\":\"old\",\"namespace\":\"edge\",\"selector\":{\"app.kubernetes.io/name\":\"old\"}},\"guards\":{\"class\":\"shared\",\"policyNamespace\":\"infra\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: web-shared
@@ -630,7 +630,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"existingService\":{\"gateway\":\"web\",\"name\":\"old\",\"namespace\":\"edge\",\"selector\":{\"app.kubernetes.io/name\":\"old\"}},\"guards\":{\"class\":\"infra/shared\"}}"
+          postern.dev/listener-limits: "{\"existingService\":{\"gateway\":\"web\",\"name\":\"old\",\"namespace\":\"edge\",\"selector\":{\"app.kubernetes.io/name\":\"old\"}},\"guards\":{\"class\":\"shared\",\"policyNamespace\":\"infra\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: web-shared

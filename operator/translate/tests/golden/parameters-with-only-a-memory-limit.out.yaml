@@ -248,7 +248,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: web-postern

@@ -326,7 +326,7 @@ workloads:
         annotations:
           example.com/budget: "7"
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: web-postern
@@ -537,7 +537,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{}"
+          postern.dev/listener-limits: "{\"guards\":{\"class\":\"postern\"}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: without-ports-postern-38f9ec9e

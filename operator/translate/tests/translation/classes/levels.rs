@@ -1,7 +1,9 @@
 //! Which Gateways inherit a policy of their class, and what the statuses say about it.
 
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{Source, load};
 use postern_translate::snapshot::{Observed, ObservedGateway};
+use postern_translate::unread::read_stored;
 use serde_json::json;
 
 use super::{ACCESS, LIMIT, LIMITS, LOGIN, OFFICE, World, assert_has, manifest, parsed, web};
@@ -149,7 +151,6 @@ fn unreadable_policy_closes_the_gateways_that_it_would_cover() {
     for (spec, closed) in [
         ("ON_CLASS, adresses: {allow: []}".to_owned(), [true, true]),
         (format!("{EXEMPTING}, csrf: 1"), [true, false]),
-        ("ON_CLASS, targetSelector: {kind: Gateway}, csrf: {}".to_owned(), [true, true]),
         ("ON_CLASS, mode: Audit, csrf: 1".to_owned(), [false, false]),
     ] {
         let text = manifest(ACCESS, &format!("spec: {{{spec}}}")).to_string();
@@ -163,4 +164,10 @@ fn unreadable_policy_closes_the_gateways_that_it_would_cover() {
         };
         assert_eq!(["red", "blue"].map(is_closed), closed, "{spec}");
     }
+    // An error that hides other targets makes files unservable, but in a cluster the class still has to be covered.
+    let stored = manifest(ACCESS, "spec: {ON_CLASS, targetSelectors: 1, csrf: {}}");
+    let unread = read_stored(Kind::AccessPolicy, stored).expect_err("the policy is not understood");
+    world.snapshot.objects.insert(unread.stand_in.expect("a stand-in"));
+    world.follow();
+    assert!(world.config("red").access_policies.values().any(|it| it.fault.is_some() && !it.audits));
 }

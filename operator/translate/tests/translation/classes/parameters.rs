@@ -115,7 +115,7 @@ fn invalid_parameters_neither_reveal_nor_hide_clients() {
     for (of_class, of_red, (policy, spec), is_hidden) in [
         (local, "service: {externalTrafficPolicy: Cluster}", (ACCESS, OFFICE), true),
         (local, "", (ACCESS, OFFICE), false),
-        ("", "", ("AccessPolicy red/own", own), true),
+        ("service: {type: NodePort}", "", ("AccessPolicy red/own", own), true),
         (local, "", ("AccessPolicy red/own", own), false),
     ] {
         let mut world = World::new();
