@@ -10,6 +10,7 @@ use super::{FilteredRequest, cookies};
 use crate::codec::RequestHeader;
 use crate::codec::forwarding::is_forwarding_header;
 use crate::codec::headers::lists;
+use crate::codec::identity::REAL_IP;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::sanitize::{remove_header, set_header};
 use crate::filters::callout::{Callout, CalloutResponse};
@@ -19,6 +20,8 @@ pub(super) struct HttpService {
     path_prefix: String,
     /// Headers of the request that it gets.
     pub(super) request_headers: HeaderList,
+    /// Whether those are all headers.
+    gets_all: bool,
     /// Headers of its response that the backend gets.
     pub(super) response_headers: HeaderList,
 }
@@ -35,6 +38,7 @@ impl HttpService {
         Self {
             path_prefix: settings.path_prefix.clone(),
             request_headers,
+            gets_all: settings.request_headers.iter().any(|name| name == "*"),
             response_headers: HeaderList::new(&settings.response_headers),
         }
     }
@@ -43,6 +47,13 @@ impl HttpService {
         let from = &*request.head;
         let mut head =
             head_for_service(request, from.method.clone(), |name| self.request_headers.contains(name));
+        // Firewalls take this header for the client's address, and a trusted proxy may have passed on the client's own claim.
+        if self.gets_all
+            && head.headers.contains_key(REAL_IP)
+            && let Ok(address) = HeaderValue::try_from(request.arrival.client.ip.to_string().into_bytes())
+        {
+            set_header(&mut head, &REAL_IP, address);
+        }
         match body.is_partial {
             Some(true) => set_header(&mut head, &PARTIAL_BODY, HeaderValue::from_static("true")),
             Some(false) => set_header(&mut head, &PARTIAL_BODY, HeaderValue::from_static("false")),

@@ -56,6 +56,19 @@ fn http_service_gets_the_route_and_never_that_of_the_client() {
 }
 
 #[test]
+fn service_with_all_headers_gets_the_address_that_the_gateway_believes() {
+    let all =
+        json!({ "service": { "backend": AUTH, "service": { "type": "http", "requestHeaders": ["*"] } } });
+    let (auth, backend) = (service(ALLOWED), Backend::echo());
+    let gateway = Gateway::with(
+        |settings| settings.trusted_proxies = vec!["0.0.0.0/0".parse().expect("a network")],
+        with_two_routes(json!({ "external": all }), auth.address(), &backend),
+    );
+    assert_eq!(gateway.ask("GET /web HTTP/1.1\r\nHost: a\r\nX-Real-IP: 10.1.1.1\r\n\r\n").status, 200);
+    assert_eq!(auth.received()[0].header("x-real-ip"), ["127.0.0.1"]);
+}
+
+#[test]
 fn service_of_a_filter_gets_the_route() {
     let (auth, backend) = (service(ALLOWED), Backend::echo());
     let filters = json!([{ "type": "externalAuth", "backend": AUTH, "service": { "type": "http", "requestHeaders": [HEADER] } }]);

@@ -64,6 +64,11 @@ fn only_rules_that_block_are_sent_to_the_firewall() {
         (manifests(&[], &[]), ["open"; 2]),
         (with_snippet(ON), ["checked"; 2]),
         (with_snippet(sometimes), ["checked"; 2]),
+        (with_snippet("SecRuleEngine On\n#SecRule ARGS x \\\nSecRuleEngine DetectionOnly"), ["checked"; 2]),
+        (
+            with_snippet("SecRuleEngine On\nSecTmpDir /tmp\nSecRule REQUEST_URI /wp-includes/js id:1,deny"),
+            ["checked"; 2],
+        ),
         (with_snippet("SecRuleEngine DetectionOnly"), ["open"; 2]),
         (manifests(&[], &[(snippet, ON)]), ["open"; 2]),
         (manifests(&[], &[(enable, "true")]), ["open", "checked"]),
@@ -98,6 +103,8 @@ fn snippet_that_the_firewall_cannot_run_closes_its_paths_and_stays_out_of_the_co
         (r"#\nInclude\t/etc/nginx/modsecurity/../other.conf", "does not open"),
         ("SecRule ARGS \"@pmFromFile /srv/words\" \"id:1,deny\"", "does not open"),
         ("SecAuditLog /etc/nginx/nginx.conf", "does not open"),
+        ("SecAuditLog 127.0.0.1:8081", "does not open"),
+        ("SecDebugLog nginx.conf", "does not open"),
     ] {
         let manifests = with_snippet(&format!("{ON}\n{line}"));
         assert_eq!(fate(&options, &manifests), "closed", "{line}");

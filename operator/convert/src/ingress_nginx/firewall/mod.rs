@@ -81,12 +81,16 @@ fn level(snippet: Option<&str>, turns_on: bool, has_core: bool) -> Result<(Strin
 
 /// Returns whether rules may block a request. The last `SecRuleEngine` counts, so an Ingress can go back to detection.
 fn blocks(text: &str, options: &Options) -> bool {
-    let (mut is_on, mut others) = (false, Vec::new());
+    let (mut is_on, mut is_continued, mut others) = (false, false, Vec::new());
     for line in text.lines() {
         match Vec::from_iter(line.split_whitespace())[..] {
-            [name, _] if name.eq_ignore_ascii_case("SecRuleEngine") => is_on = may_block(line),
+            // A line that continues a comment turns nothing off.
+            [name, _] if name.eq_ignore_ascii_case("SecRuleEngine") => {
+                is_on = may_block(line) || is_on && is_continued
+            }
             _ => others.push(line),
         }
+        is_continued = line.trim_end().ends_with('\\');
         // The user may have replaced that file with one that turns the engine on.
         is_on |= !options.mode.knows_controller && line.contains(SETTINGS_FILE);
     }

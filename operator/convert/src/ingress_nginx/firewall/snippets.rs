@@ -39,11 +39,21 @@ pub(super) fn check_isolation(rules: &str) -> Result<(), String> {
     let is_gap = |sign: char| sign.is_whitespace() || sign == '"';
     let is_plain = |sign: char| sign.is_ascii_alphanumeric() || "/*-_.".contains(sign);
     for (names, allowed) in [(READING, READABLE), (WRITING, WRITABLE)] {
-        for rest in names.split(' ').flat_map(|name| text.split(name).skip(1)) {
-            let rest = rest.trim_start_matches(|sign: char| sign.is_ascii_alphanumeric());
+        for (name, tail) in
+            names.split(' ').flat_map(|name| text.split(name).skip(1).map(move |tail| (name, tail)))
+        {
+            // `include` is also a part of paths such as `/wp-includes/`.
+            if name == "include" && !tail.starts_with(is_gap) {
+                continue;
+            }
+            let rest = tail.trim_start_matches(|sign: char| sign.is_ascii_alphanumeric());
+            // These directives take a place even without a slash: a file in nginx's own folder, or `HOST:PORT`.
+            let has_place =
+                names == WRITING && ["", "2", "storagedir"].contains(&&tail[..tail.len() - rest.len()]);
             let path = rest.trim_start_matches(is_gap).split(is_gap).next().unwrap_or_default();
-            let is_inside = allowed.iter().any(|start| path.starts_with(start)) && !path.contains("/.");
-            if path.contains('/') && !(is_inside && path.chars().all(is_plain)) {
+            let is_inside =
+                allowed.iter().any(|start| format!("{path}/").starts_with(start)) && !path.contains("/.");
+            if (has_place || path.contains('/')) && !(is_inside && path.chars().all(is_plain)) {
                 return Err(format!("the firewall does not open `{path}`: use {}", allowed.join(" or ")));
             }
         }
