@@ -4,10 +4,10 @@ use std::net::SocketAddr;
 
 use serde_json::{Value, json};
 
-use super::team::{HOST, Team, WITH_KEY};
+use super::team::{HOST, Team, WITH_KEY, WORKLOAD};
 use super::{TIMEOUT, platform};
 use crate::cluster::{Cluster, Error};
-use crate::policies::fixture::{WORKLOAD, object, target};
+use crate::policies::fixture::{object, target};
 use crate::report::Report;
 use crate::request::get;
 

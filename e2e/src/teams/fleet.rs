@@ -16,14 +16,14 @@ use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
 use super::platform::{self, CLASS, HOME};
-use super::team::HOST;
+use super::team::{HOST, WORKLOAD};
 use crate::channel::{AUDIENCE, Channel, Stream, request_token};
 use crate::cluster::{Cluster, Error, poll};
 use crate::convergence::operator::becomes_quiet;
 use crate::latency::fleet::PARAMETERS;
 use crate::manifests::gateway;
 use crate::objects::WRITERS;
-use crate::policies::fixture::{GATEWAY_API, WORKLOAD, api, route};
+use crate::policies::fixture::{GATEWAY_API, api, route};
 use crate::report::{Report, print_line};
 
 /// The start of the names of the namespaces.

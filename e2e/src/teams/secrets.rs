@@ -4,9 +4,8 @@ use std::fs;
 
 use super::TIMEOUT;
 use super::platform::{self, KEY_NAME};
-use super::team::{HOST, Team, WITH_KEY};
+use super::team::{HOST, Team, WITH_KEY, WORKLOAD};
 use crate::cluster::{Cluster, Error, observe};
-use crate::policies::fixture::WORKLOAD;
 use crate::report::Report;
 
 /// The folder of a data plane's saved configuration. Unlike the debug page, it is not redacted.

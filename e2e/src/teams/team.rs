@@ -19,6 +19,8 @@ use crate::request::{Response, get};
 
 /// The ServiceAccount as which a team acts.
 pub const MEMBER: &str = "member";
+/// The workload of the Gateway `web`, which is named after its class too.
+pub const WORKLOAD: &str = "web-teams";
 /// The host of the route `app`.
 pub const HOST: &str = "app.example.com";
 /// The header that passes the login of the class.

@@ -83,10 +83,12 @@ fn place(of: &Conditions<'_>) -> String {
 
 /// Returns whether a condition refuses something, and no object outside the input can change that.
 fn is_certain(input: &Input, of: &Conditions<'_>, condition: &Condition) -> bool {
+    // Only the class itself decides whether a policy for it counts.
+    let is_for_class = matches!(of.part, Part::Parent(parent) if parent.kind == Kind::GatewayClass);
     let depends_on_others = |condition: &Condition| {
         // A route's message has one part for each rule. Other objects can fix it only if each part names a missing object or
         // grant.
-        OF_SURROUNDINGS.contains(&condition.reason.as_str())
+        OF_SURROUNDINGS.contains(&condition.reason.as_str()) && !is_for_class
             || condition
                 .message
                 .split("; rule ")
@@ -152,10 +154,15 @@ fn missing_targets(linted: &Linted) -> Reported {
             Some(Protection::Guard | Protection::Audit) => false,
             _ => continue,
         };
-        // The status has an entry for each GatewayClass.
-        for (index, target) in guard.target_refs.iter().enumerate().filter(|(_, target)| !target.is_class()) {
+        for (index, target) in guard.target_refs.iter().enumerate() {
             let Some(kind) = Kind::find(&target.kind) else { continue };
-            let key = ObjectKey::new(&guard.key.namespace, &target.name);
+            // Files often lack the class of their Gateways, which a chart creates.
+            if target.is_class()
+                && objects.gateways.values().any(|it| it.spec.gateway_class_name == target.name)
+            {
+                continue;
+            }
+            let key = ObjectKey::new(if target.is_class() { "" } else { &guard.key.namespace }, &target.name);
             if objects.get(kind, &key).is_some() || objects.invalid.contains_key(&(kind, key.clone())) {
                 continue;
             }
@@ -169,8 +176,10 @@ fn missing_targets(linted: &Linted) -> Reported {
             }
             let may_be_elsewhere =
                 linted.input.is_partial || objects.gateways.is_empty() && of_kind().next().is_none();
-            let fact =
-                format!("the target {kind} `{key}` does not exist, so the policy does not protect it{meant}");
+            let name = if target.is_class() { target.name.clone() } else { key.to_string() };
+            let fact = format!(
+                "the target {kind} `{name}` does not exist, so the policy does not protect it{meant}"
+            );
             let mut hint = String::from(
                 "correct the name, move the policy into the namespace of its target, or add the target to the input",
             );

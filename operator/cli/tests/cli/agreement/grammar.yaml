@@ -336,11 +336,11 @@ notGenerated:
       backend.tls, balancing.sessionCookie]
   it concerns pods, or which objects are accepted:
     [.autoscaling, .daemonSet, .disruption, .listenerSets, .locked, .patches, .pod, .replicas, .rollout,
-      PosternParameters.service, .existingService]
+      PosternParameters.service, .existingService, .exemptNamespaces]
   it concerns the process or its connections:
     [.adminPort, .connections, .connectionsPerClient, .drainSeconds, .shutdownDelaySeconds, .streamsPerConnection, .proxyProtocol,
       .compressionMemory, .concurrentHealthChecks, .connectionAge, .backendConnections, .concurrentLookups, .mirrorsPerWorker,
-      .metricsPort]
+      .metricsPort, PosternParameters.tls]
   it depends on time or on other requests:
     [dataPlane.timeouts, .bufferedBodies, RateLimitPolicy.service, dataPlane.cache, cache.defaultTTL]
   it configures the log that the test reads, or adds random IDs of traces: [.accessLog, .logLevel, .telemetry]

@@ -195,6 +195,7 @@ fn stated_defaults_are_those_of_the_code() {
     let mut defaults = vec![
         ("autoscaling.minReplicas", autoscaling.min().to_string()),
         ("autoscaling.maxReplicas", autoscaling.max().to_string()),
+        ("tls.minVersion", postern_config::TlsVersion::Tls12.to_string()),
         ("rollout.strategy", name(serde_json::json!(RolloutStrategy::default()))),
         ("service.nodePorts[].protocol", name(serde_json::json!(PortProtocol::default()))),
         (

@@ -1,6 +1,6 @@
 //! What is not known about the policies for GatewayClasses.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
 use postern_translate::api::Gateway;
@@ -8,7 +8,6 @@ use postern_translate::kinds::{Kind, ObjectRef, ObjectSet};
 use postern_translate::{ACCESS_AFFECTED, AFFECTED, LIMITS_AFFECTED};
 
 use super::{Gap, Reach};
-use crate::describe::first_few;
 
 /// Reports the policies whose class the files lack. They are applied, although only the class can tell whether they count.
 pub(super) fn of_files(objects: &ObjectSet) -> impl Iterator<Item = Gap> {
@@ -28,22 +27,17 @@ pub(super) fn of_files(objects: &ObjectSet) -> impl Iterator<Item = Gap> {
 
 /// Reports the policies for classes that the conditions of a cluster's Gateways name, and that its user may not read.
 pub fn of_cluster(objects: &ObjectSet, may_read: impl Fn(Kind, &str) -> bool) -> Vec<Gap> {
-    let mut covered = BTreeMap::<_, BTreeSet<_>>::new();
-    for (key, gateway) in &objects.gateways {
-        unreadable(gateway, &may_read).for_each(|policy| _ = covered.entry(policy).or_default().insert(key));
-    }
-    let gap = |((kind, key), gateways): (ObjectRef, BTreeSet<&ObjectKey>)| {
-        let fact = format!(
-            "{kind} {key} of the GatewayClass also covers Gateway {}, and cannot be read",
-            first_few(gateways)
-        );
+    let policies =
+        BTreeSet::from_iter(objects.gateways.values().flat_map(|gateway| unreadable(gateway, &may_read)));
+    let gap = |(kind, key): ObjectRef| {
+        let fact = format!("{kind} {key} of the GatewayClass applies too, and cannot be read");
         // The policy is the same before and after the user's own edits, so comparisons stay decided.
         Gap {
             digest: Some(0),
             ..Gap::new(Reach::Adds, fact, "results leave it out, so ask its owner what it does")
         }
     };
-    covered.into_iter().map(gap).collect()
+    policies.into_iter().map(gap).collect()
 }
 
 /// Returns the policies that the conditions of a Gateway name, and that the user may not read.
