@@ -73,8 +73,7 @@ fn lint_fails_for_a_missing_service_only_if_the_team_can_read_services() {
 
 #[test]
 fn team_is_told_of_a_policy_of_the_class_that_it_cannot_read() {
-    const WARNING: &str =
-        "AccessPolicy platform/company of the GatewayClass also covers Gateway shop/web, and cannot be read";
+    const WARNING: &str = "AccessPolicy platform/company of the GatewayClass applies too, and cannot be read";
     let objects = std::fs::read_to_string("tests/cli/teams/class_cluster.yaml").expect("the fixture");
     let says = |permits: fn(&str) -> bool, line: &str, input: &str| {
         let cluster = Cluster::start("teams-class", &objects, permits);
