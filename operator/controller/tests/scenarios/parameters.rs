@@ -62,12 +62,16 @@ async fn shop_with_cluster_ip() -> (Cluster, Running) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn service_parameters_update_the_service_alone() {
+async fn service_parameters_update_the_service_and_no_pod() {
     let (cluster, running) = shop_with_cluster_ip().await;
 
     parameters(&cluster, "{service: {type: NodePort, annotations: {example.com/pool: public}}}");
     running.until("it has another type", |it| service(it)["spec"]["type"] == "NodePort").await;
-    assert_eq!(running.at_rest().await, ["PATCH services/shop/web-postern"]);
+    // The ServiceAccount records that such a Service hides clients.
+    assert_eq!(
+        running.at_rest().await,
+        ["PATCH serviceaccounts/shop/web-postern", "PATCH services/shop/web-postern"]
+    );
 }
 
 #[tokio::test(start_paused = true)]

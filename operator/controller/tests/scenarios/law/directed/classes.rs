@@ -19,7 +19,12 @@ const LAG: Effect = Effect::Lag(Duration::from_secs(8));
 const KEYS: &str = "authentication: {anyOf: [{apiKey: {secretRefs: [{name: keys}]}}]}";
 
 fn defaults() -> Object {
-    Object::with_spec("PosternParameters", "system", "defaults", "service: {externalTrafficPolicy: Local}")
+    Object::with_spec(
+        "PosternParameters",
+        "system",
+        "defaults",
+        "replicas: 2, service: {externalTrafficPolicy: Local}",
+    )
 }
 
 fn postern() -> Object {
