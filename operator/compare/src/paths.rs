@@ -1,7 +1,8 @@
 //! Partitions paths into classes, so that all paths of one class fulfill the same conditions.
 
-use std::collections::{BTreeMap, BTreeSet, HashSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use foldhash::HashSet;
 use postern_config::PathMatch;
 use postern_config::routing::compiled::PathCondition;
 use postern_config::routing::{Candidate, check_regex};
@@ -108,19 +109,21 @@ impl Literals<'_> {
         found: &mut BTreeMap<Vec<usize>, String>,
         effort: &mut Effort,
     ) -> Result<(), Obstacle> {
-        let mut seen = HashSet::new();
+        let mut seen = HashSet::default();
         let mut queue =
             VecDeque::from_iter(automaton.after(prefix).map(|state| (prefix.to_owned(), state, true)));
-        while let Some((path, state, is_literal)) = queue.pop_front() {
+        // Once each combination has a sample, no other path can add one.
+        while found.len() < automaton.classes.len()
+            && let Some((path, state, is_literal)) = queue.pop_front()
+        {
             effort.spend(Effort::STEP)?;
             let is_longer_prefix = is_literal && path != prefix && self.prefixes.contains(path.as_str());
-            if !(is_longer_prefix || is_literal && self.exact.contains(path.as_str())) {
-                automaton
-                    .matching(state)
-                    .into_iter()
-                    .for_each(|it| _ = found.entry(it).or_insert(path.clone()));
+            if !(is_longer_prefix || is_literal && self.exact.contains(path.as_str()))
+                && let Some(matching) = automaton.matching(state)
+            {
+                found.entry(matching).or_insert_with(|| path.clone());
             }
-            let literal = if is_literal { self.next(&path) } else { HashSet::new() };
+            let literal = if is_literal { self.next(&path) } else { HashSet::default() };
             // An exact path or prefix may distinguish bytes that the automaton treats alike.
             let alphabet = if is_literal { &self.alphabet } else { &automaton.alphabet };
             for &byte in alphabet.iter().filter(|byte| is_example(byte)) {
