@@ -113,6 +113,50 @@ pub struct Relayed {
 pub struct Counts {
     #[prost(message, repeated, tag = "1")]
     pub limits: ::prost::alloc::vec::Vec<LimitCounts>,
+    /// for the algorithm Prefix
+    #[prost(message, optional, tag = "2")]
+    pub traffic: ::core::option::Option<Traffic>,
+}
+/// What one data plane sends to model servers. Blocks are hashes, under the same key as those of limits.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Traffic {
+    /// random, for each run of a data plane
+    #[prost(fixed64, tag = "1")]
+    pub sender: u64,
+    /// all backends to which it sends anything; they replace its earlier ones
+    #[prost(message, repeated, tag = "2")]
+    pub loads: ::prost::alloc::vec::Vec<Load>,
+    /// the prompts that it has sent since its last message
+    #[prost(message, repeated, tag = "3")]
+    pub placements: ::prost::alloc::vec::Vec<Placement>,
+    /// a part of its index of prompts, for a data plane that has joined
+    #[prost(fixed64, repeated, tag = "4")]
+    pub entries: ::prost::alloc::vec::Vec<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Load {
+    /// a hash of the name
+    #[prost(fixed64, tag = "1")]
+    pub backend: u64,
+    /// hashes of the addresses
+    #[prost(uint32, repeated, tag = "2")]
+    pub endpoints: ::prost::alloc::vec::Vec<u32>,
+    /// for each of endpoints: those in flight
+    #[prost(uint32, repeated, tag = "3")]
+    pub requests: ::prost::alloc::vec::Vec<u32>,
+    /// how long the first requests in its queue have waited, in milliseconds
+    #[prost(uint32, repeated, tag = "4")]
+    pub waits: ::prost::alloc::vec::Vec<u32>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Placement {
+    #[prost(fixed64, tag = "1")]
+    pub backend: u64,
+    #[prost(uint32, tag = "2")]
+    pub endpoint: u32,
+    /// each stands for the prompt up to its end
+    #[prost(fixed64, repeated, tag = "3")]
+    pub blocks: ::prost::alloc::vec::Vec<u64>,
 }
 /// Keys are hashes, under a key that only the operator and the data planes of the Gateway have.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -307,7 +351,7 @@ pub mod config_client {
                 .insert(GrpcMethod::new("postern.config.v1.Config", "Subscribe"));
             self.inner.streaming(req, path, codec).await
         }
-        /// Passes the counts of rate limits between the data planes of a Gateway. It needs a connection that has subscribed.
+        /// Passes the counts of rate limits, and the placements of prompts, between the data planes of a Gateway. It needs a connection that has subscribed.
         pub async fn share(
             &mut self,
             request: impl tonic::IntoStreamingRequest<Message = super::Told>,
@@ -389,7 +433,7 @@ pub mod config_server {
             >
             + std::marker::Send
             + 'static;
-        /// Passes the counts of rate limits between the data planes of a Gateway. It needs a connection that has subscribed.
+        /// Passes the counts of rate limits, and the placements of prompts, between the data planes of a Gateway. It needs a connection that has subscribed.
         async fn share(
             &self,
             request: tonic::Request<tonic::Streaming<super::Told>>,

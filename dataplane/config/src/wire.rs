@@ -19,7 +19,10 @@ mod generated {
 
 pub use generated::config_client::ConfigClient;
 pub use generated::config_server::{Config as ConfigService, ConfigServer};
-pub use generated::{Bid, Counts, Heartbeat, LimitCounts, Relayed, Report, Ruling, Step, Told, Update};
+pub use generated::{
+    Bid, Counts, Heartbeat, LimitCounts, Load, Placement, Relayed, Report, Ruling, Step, Told, Traffic,
+    Update,
+};
 
 /// Maximum size in bytes of a message that either side accepts.
 pub const MAX_MESSAGE_SIZE: usize = 4 * 1024 * 1024;

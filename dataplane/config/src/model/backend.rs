@@ -1,4 +1,4 @@
-//! Backends: ports of Services, ServiceImports and XBackends, and their endpoints.
+//! Backends: ports of Services and ServiceImports, XBackends and InferencePools, and their endpoints.
 
 use std::fmt;
 use std::net::SocketAddr;
@@ -33,6 +33,8 @@ named! {
         XBackend = "XBackend",
         /// See GEP-1748.
         ServiceImport = "ServiceImport",
+        /// Model servers, by the Gateway API Inference Extension. Its key has the first of its ports.
+        InferencePool = "InferencePool",
     }
 }
 
@@ -60,10 +62,24 @@ pub struct Backend {
     /// The version of the PROXY protocol header that begins each connection; `None` sends none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy_protocol: Option<ProxyProtocol>,
+    /// The service that chooses the endpoint of each request. Only an InferencePool can have one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub picker: Option<Picker>,
     /// Stands in for a field of the next version, in tests of two versions.
     #[cfg(feature = "next")]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
+}
+
+/// The endpoint picker of an InferencePool, which speaks Envoy's `ext_proc` protocol over HTTP/2.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Picker {
+    /// A backend of the same [`crate::Config`], with its own endpoints and TLS.
+    pub backend: BackendKey,
+    /// Whether the pool's own algorithm chooses when the picker fails. Otherwise the request gets 503.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub fails_open: bool,
 }
 
 /// A port of a host outside of the cluster (GEP-4894), printed as `HOSTNAME:PORT`.
@@ -107,7 +123,8 @@ impl BackendKind {
     /// Splits `KIND/REST` into the kind and the rest. A text without a kind is that of a Service: no namespace has capital letters.
     pub fn split(text: &str) -> (Self, &str) {
         let after = |kind: Self| Some((kind, text.strip_prefix(kind.as_str())?.strip_prefix('/')?));
-        [Self::XBackend, Self::ServiceImport].into_iter().find_map(after).unwrap_or((Self::Service, text))
+        let mut others = Self::ALL.iter().copied().filter(|kind| *kind != Self::Service);
+        others.find_map(after).unwrap_or((Self::Service, text))
     }
 }
 

@@ -30,7 +30,9 @@ use serde::{Deserialize, Serialize};
 
 pub use self::tracing::{AttributeSource, TraceFormat, Tracing, TracingName};
 pub use access::*;
-pub use backend::{AppProtocol, Backend, BackendKey, BackendKind, Endpoint, ExternalHostname, ProxyProtocol};
+pub use backend::{
+    AppProtocol, Backend, BackendKey, BackendKind, Endpoint, ExternalHostname, Picker, ProxyProtocol,
+};
 pub use balancing::{Balancing, IpFamily, PodZones};
 pub use certificate::{Certificate, CertificateKey, PrivateKey, SELF_SIGNED};
 pub use external_auth::{AuthService, ExternalAuth, GrpcAuthService, HttpAuthService};
@@ -85,7 +87,7 @@ pub struct Config {
     /// The routes that forward connections as they are.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub layer4_routes: SharedMap<RouteName, Arc<Layer4Route>>,
-    /// The backends: one for each port of a Service, a ServiceImport or an XBackend that a rule refers to, and their standbys.
+    /// The backends: those that rules refer to, their standbys, and the pickers of InferencePools.
     pub backends: SharedMap<BackendKey, Arc<Backend>>,
     /// Which endpoints to prefer, for the backends whose endpoints are not all equal.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]

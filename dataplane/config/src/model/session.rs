@@ -58,8 +58,8 @@ pub struct SessionKey {
 pub type SecretKey = Secret<[u8; 32]>;
 
 impl Config {
-    /// Returns how many more routes, backends and policies need keys, for session persistence, a login or a shared limit, than in a
-    /// configuration `before`. Looks only at those that differ.
+    /// Returns how many more routes, backends and policies need keys, for session persistence, a login, a shared limit or the
+    /// hashes of prompts, than in a configuration `before`. Looks only at those that differ.
     pub fn more_with_sessions_than(&self, before: &Self) -> isize {
         fn more<K, V>(change: &Change<'_, K, V>, has: impl Fn(&V) -> bool) -> isize {
             isize::from(change.new.is_some_and(&has)) - isize::from(change.old.is_some_and(&has))
@@ -76,7 +76,9 @@ impl Config {
         let policies = before.access_policies.changes(&self.access_policies);
         let policies = policies
             .map(|change| more(&change, |it| it.login().is_some_and(|it| it.session.keys.is_empty())));
-        backends.chain(routes).chain(policies).chain(limits).sum()
+        let settings = before.backend_settings.changes(&self.backend_settings);
+        let settings = settings.map(|change| more(&change, |it| it.balances_by_prefix()));
+        backends.chain(routes).chain(policies).chain(limits).chain(settings).sum()
     }
 }
 

@@ -51,6 +51,13 @@ pub struct Fallback {
     pub is_layer4_only: bool,
 }
 
+impl BackendSettings {
+    /// Returns whether the algorithm is [`Algorithm::Prefix`], for which the data planes of a Gateway share what they send.
+    pub fn balances_by_prefix(&self) -> bool {
+        self.load_balancing.as_ref().is_some_and(|balancing| balancing.algorithm == Algorithm::Prefix)
+    }
+}
+
 impl crate::Config {
     /// Returns the standby of a backend.
     pub fn standby(&self, backend: &BackendKey) -> Option<&BackendKey> {
@@ -102,6 +109,8 @@ pub enum Algorithm {
     RoundRobin,
     /// Hashes these attributes together. Never empty.
     ConsistentHash(Vec<RequestAttribute>),
+    /// Prefers the model server that was sent the beginning of the prompt before, unless it is much busier than the others.
+    Prefix,
 }
 
 /// When an endpoint is taken out of service.

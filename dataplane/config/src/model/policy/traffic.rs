@@ -65,6 +65,31 @@ pub struct TrafficPolicy {
     /// The cache of responses.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cache: Option<ResponseCache>,
+    /// Routing by the model that a body names. Only that of a listener has an effect, since it comes before a rule is selected.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub model_routing: Option<ModelRouting>,
+}
+
+/// The requests whose body names a model, which rules can then match as the header [`Self::HEADER`].
+///
+/// Every request of the listener loses the header that its client has sent.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ModelRouting {
+    /// The path prefixes of these requests.
+    pub paths: Vec<String>,
+}
+
+impl ModelRouting {
+    /// The header that gets the model, in lower case. The Inference Extension's body-based router uses the same.
+    pub const HEADER: &str = "x-gateway-model-name";
+
+    /// Returns whether the body of a request for this normalized path has to name a model. Prefixes match whole segments.
+    pub fn covers(&self, path: &str) -> bool {
+        let mut rests =
+            self.paths.iter().filter_map(|prefix| path.strip_prefix(prefix.trim_end_matches('/')));
+        rests.any(|rest| rest.is_empty() || rest.starts_with('/'))
+    }
 }
 
 /// A setting of a [`TrafficPolicy`], which is inherited as a whole.
@@ -91,6 +116,8 @@ pub enum TrafficField {
     UseClientProtocol,
     /// `cache`
     Cache,
+    /// `modelRouting`
+    ModelRouting,
 }
 
 /// The timeouts of a policy. [`Timeouts::UNLIMITED`] is one that it disables.
@@ -201,7 +228,7 @@ pub struct RoutePolicies {
 
 impl TrafficField {
     /// All settings, in the order of the API.
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 11] = [
         Self::Timeouts,
         Self::Retry,
         Self::RequestBody,
@@ -212,6 +239,7 @@ impl TrafficField {
         Self::Balancing,
         Self::UseClientProtocol,
         Self::Cache,
+        Self::ModelRouting,
     ];
 
     /// Returns the name of its field in the API.
@@ -227,6 +255,7 @@ impl TrafficField {
             Self::Balancing => "balancing",
             Self::UseClientProtocol => "useClientProtocol",
             Self::Cache => "cache",
+            Self::ModelRouting => "modelRouting",
         }
     }
 }
@@ -245,6 +274,7 @@ impl TrafficPolicy {
             TrafficField::Balancing => self.balancing.is_some(),
             TrafficField::UseClientProtocol => self.use_client_protocol.is_some(),
             TrafficField::Cache => self.cache.is_some(),
+            TrafficField::ModelRouting => self.model_routing.is_some(),
         }
     }
 
