@@ -1,34 +1,30 @@
 //! Sends a request to an endpoint of a backend. Connects to another endpoint if one refuses, sends the request again
 //! if an attempt failed and that is safe, and then as often as the rule says.
 
+mod attempt;
+mod deliver;
+mod waits;
+
 use std::net::SocketAddr;
-use std::ops::ControlFlow;
 use std::time::Duration;
 
-use http::StatusCode;
 use postern_config::{AppProtocol, Retry};
-use tokio::time::{Instant, sleep_until, timeout_at};
+use tokio::time::Instant;
 
-use super::error_page::{self, PageOrder};
-use super::exchange::{ResponseOptions, receive_head, respond};
+use super::exchange::ResponseOptions;
 use super::health::{self, PendingAttempt};
-use super::ingresses::{self, redirect};
 use super::received::{OpenAttempt, Received};
 use super::record::RequestRecord;
 use super::retry::Retries;
 use super::upload::Upload;
-use super::{cached, observe};
+use super::{cached, ingresses, observe};
 use crate::backend::persistence::Session;
-use crate::backend::upstream::Upstream;
 use crate::backend::{
-    self, Admission, Admitted, Backend, Caller, Choice, Connection, DialError, InFlight, KeyHash, Latest,
-    Lineage, LoginRequest, Outcome, Purpose, Resends,
+    Admission, Backend, Caller, InFlight, KeyHash, Latest, Lineage, LoginRequest, Outcome, Purpose, Resends,
 };
-use crate::codec::body::Framing;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::{Awaited, Downstream};
 use crate::codec::fault::Fault;
-use crate::codec::headers::RequestHead;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::target::Rewrites;
 use crate::codec::upgrade;
@@ -36,9 +32,7 @@ use crate::http::context::ConnectionContext;
 use crate::pipeline::{Destination, Passage};
 use crate::state::Primary;
 use crate::state::local::Local;
-use crate::telemetry::traces::TraceHeaders;
 use crate::telemetry::traces::request::ClientSpan;
-use crate::tls::HandshakeError;
 
 /// One request to a backend: where it goes, and how the response is changed.
 pub(super) struct UpstreamCall<'a> {
@@ -314,261 +308,15 @@ impl<'c> UpstreamCall<'c> {
         Ok(upload.is_replayable() && resends.take(fault, endpoint, is_repeatable))
     }
 
-    /// Passes a response on, or returns the error page that replaces it, or its head if it names another path. `observe_end` gets
-    /// how it has ended, with its gRPC status.
-    async fn deliver(
-        &self,
-        mut upstream: Upstream,
-        endpoint: SocketAddr,
-        span: &mut ClientSpan,
-        observe_end: impl FnOnce(&Result<(), Fault>, Option<u8>),
-        downstream: &mut Downstream,
-        record: &mut RequestRecord,
-    ) -> Result<Option<LocalReply>, Fault> {
-        let options = self.options_for(endpoint);
-        if let Some(page) = error_page::for_response(&upstream, options.filters, record) {
-            let is_limited = self.admission.as_ref().is_some_and(|admission| admission.is_limited);
-            // Boxed: few requests need these, and their futures would enlarge that of every request.
-            if is_limited && page.calls_service() && error_page::can_set_aside(&upstream, record) {
-                let reply =
-                    Box::pin(error_page::set_aside(upstream, downstream, options, self.deadlines, record))
-                        .await;
-                span.end(reply.as_ref().map_err(Fault::reason));
-                return reply.map(Some);
-            }
-            let replacing = Box::pin(error_page::replace_response(
-                PageOrder { replacement: page, may_wait: !is_limited },
-                upstream,
-                downstream,
-                options,
-                self.deadlines,
-                record,
-            ));
-            match replacing.await {
-                ControlFlow::Continue(unchanged) => upstream = unchanged,
-                ControlFlow::Break(reply) => {
-                    span.end(Ok(()));
-                    return Ok(Some(reply));
-                }
-            }
-        }
-        if self.follows_redirects && redirect::is_asked_by(&upstream) {
-            let reply = Box::pin(redirect::set_aside(upstream, options, record)).await;
-            span.end(Ok(()));
-            return Ok(Some(reply));
-        }
-        let RequestRecord { upload, progress, .. } = record;
-        let ended = tokio::select! {
-            biased;
-            ended = respond(downstream, upstream, upload, &options, self.deadlines, progress) => ended,
-            () = self.deadlines.attempt_expired(), if self.limit.is_some() => Err(Fault::Timeout),
-        };
-        if progress.switched.is_some() {
-            // The attempt ends with its tunnel.
-            return Ok(None);
-        }
-        observe_end(&ended, progress.grpc_status);
-        span.grpc_answered(progress.grpc_status);
-        span.end(ended.as_ref().map_err(Fault::reason));
-        ended.map(|()| None)
-    }
-
     fn caller(&self) -> Caller<'_> {
         let (login, admission) = (self.login.as_ref(), self.admission.as_deref());
         Caller { login, admission, is_tentative: self.is_tentative, ..self.context.caller() }
-    }
-
-    /// Waits until the limits of the backend allow an attempt, for no longer than an attempt may take. Returns the version of the
-    /// backend and the endpoint for it, and whether the wait has used most of the request's timeout. No endpoint is blamed for a
-    /// failure here, nor for the timeout of such a request.
-    async fn admit(
-        &mut self,
-        backend: Local<Backend>,
-        endpoint: InFlight,
-        is_pinned: bool,
-        resends: &mut Resends,
-        downstream: &mut Downstream,
-    ) -> Result<(Local<Backend>, InFlight, bool), Fault> {
-        let (began, backend) = (Instant::now(), backend.into_shared());
-        self.deadlines.start_attempt(self.limit);
-        if self.options.idle.is_none()
-            && let Some(until) = backend.pending_timeout().and_then(|time| began.checked_add(time))
-        {
-            // The default idle timeout must not cut short a wait that the policy allows.
-            self.deadlines.pause(until);
-        }
-        let is_new = resends.needs_own_connection(self.protocol);
-        let (connects, previous) = (&mut resends.connects, self.admission.take());
-        let choice = Choice { backend, endpoint, is_pinned, connects, may_wait: true, previous };
-        let Admitted { backend, endpoint, admission } = tokio::select! {
-            biased;
-            admitted = self.caller().admit(choice, self.protocol, is_new) => admitted?,
-            () = downstream.abandoned() => return Err(Fault::ClientGone),
-            () = self.deadlines.attempt_expired(), if self.limit.is_some() => return Err(Fault::Timeout),
-        };
-        if admission.as_deref().is_some_and(Admission::has_waited) && downstream.is_abandoned() {
-            return Err(Fault::ClientGone);
-        }
-        self.deadlines.record_activity();
-        self.admission = admission;
-        Ok((backend.into(), endpoint, self.deadlines.has_less_left_than_since(began)))
-    }
-
-    /// Waits before a retry, or fails at once if there is none. `unwanted` is the response that is retried. Its rest is read,
-    /// so that its connection can be used again, and kept in case no later attempt gets a response.
-    async fn pause(
-        &mut self,
-        retries: &mut Retries<'_>,
-        unwanted: Option<Upstream>,
-        downstream: &mut Downstream,
-    ) -> Result<(), Fault> {
-        let mut admission = self.admission.take();
-        if let Some(admission) = &mut admission {
-            admission.conclude();
-        }
-        let pause = retries.take();
-        let until = Instant::now() + pause.unwrap_or(DISCARD_TIME);
-        self.deadlines.pause(until);
-        let waiting = async {
-            if let Some(upstream) = unwanted {
-                // A connection whose response is too long is closed.
-                let _ = timeout_at(until, retries.keep(upstream, self.context.limits())).await;
-            }
-            // Other requests can use the backend during the pause.
-            drop(admission);
-            if pause.is_none() {
-                return Err(Fault::RetryBudget);
-            }
-            sleep_until(until).await;
-            Ok(())
-        };
-        tokio::select! {
-            biased;
-            () = downstream.abandoned() => Err(Fault::ClientGone),
-            waited = waiting => waited,
-        }
-    }
-
-    /// Sends the request to an endpoint, and waits for the response head until the limit of the attempt.
-    async fn attempt(
-        &self,
-        backend: Local<Backend>,
-        endpoint: &InFlight,
-        is_new: bool,
-        trace: Option<&TraceHeaders>,
-        downstream: &mut Downstream,
-        record: &mut RequestRecord,
-    ) -> Result<Upstream, Fault> {
-        record.is_sent = false;
-        if downstream.may_be_observed() {
-            observe::attempt(downstream, endpoint.address);
-        }
-        self.deadlines.start_attempt(self.limit);
-        let retries_silence = self.retry.and_then(|retry| retry.conditions).is_some_and(|on| on.timeout);
-        tokio::select! {
-            biased;
-            outcome = self.send(backend, endpoint, is_new, trace, downstream, record) => outcome,
-            is_idle = self.deadlines.head_overdue(retries_silence), if self.limit.is_some() || retries_silence => {
-                Err(if is_idle { Fault::Idle } else { Fault::Timeout })
-            }
-        }
-    }
-
-    /// Sends the request to an endpoint, and waits for the response head.
-    async fn send(
-        &self,
-        backend: Local<Backend>,
-        endpoint: &InFlight,
-        is_new: bool,
-        trace: Option<&TraceHeaders>,
-        downstream: &mut Downstream,
-        record: &mut RequestRecord,
-    ) -> Result<Upstream, Fault> {
-        let can_cancel = downstream.can_cancel();
-        let connecting = backend::connect(&backend, endpoint, self.protocol, is_new, self.caller());
-        let connect_time = self.deadlines.connecting(self.context.shared.dialer.connect_timeout(&backend));
-        let mut connection = tokio::select! {
-            biased;
-            connected = connecting => connected?,
-            () = downstream.closed(), if can_cancel => return Err(Fault::ClientGone),
-        };
-        // A body may be too large to be kept for a resend.
-        if !endpoint.keeps_connections()
-            && connection.is_reused()
-            && (downstream.has_body() || !downstream.request().method.is_idempotent())
-        {
-            let timeout = self.options.timeouts.shortest().into_iter().chain(self.options.idle).min();
-            connection = tokio::select! {
-                biased;
-                // Boxed: most endpoints need it once at most.
-                lasting = Box::pin(connection.lasting(&backend, endpoint, timeout, self.caller())) => lasting?,
-                () = downstream.closed(), if can_cancel => return Err(Fault::ClientGone),
-            };
-        }
-        let is_from_pool = connection.is_reused();
-        // A long poll or an upload may take long to get its response head.
-        drop(backend);
-        drop(connect_time);
-        let body = record.upload.framing(downstream);
-        match &connection {
-            Connection::Http1 { connect_time, .. } => record.connect = *connect_time,
-            // Many HTTP/2 servers ignore `Expect`, so the gateway sends the 100 itself.
-            Connection::Http2 { .. } if body != Framing::None => {
-                self.deadlines.set_awaits_reader(true);
-                downstream.send_continue().await?;
-                self.deadlines.set_awaits_reader(false);
-            }
-            Connection::Http2 { .. } => {}
-        }
-        record.is_sent = true;
-        let (mut upstream, writer) =
-            Upstream::start(connection, &self.request_head(downstream, body, trace))?;
-        let is_reused = record.connect.is_none();
-        record.upload.start(writer, self.deadlines).await.map_err(|_| match is_reused {
-            true => Fault::Stale("connection closed while the request was being sent".into()),
-            false => Fault::Upstream("connection closed while the request was being sent".into()),
-        })?;
-        let mut received = receive_head(downstream, &mut upstream, &mut record.upload, self.deadlines).await;
-        if is_from_pool {
-            endpoint.record_reuse(&received);
-        }
-        match &mut received {
-            Err(Fault::Tls(cause)) => {
-                *cause = crate::tls::endpoint_failure::reworded(std::mem::take(cause));
-                let error = DialError::Tls(HandshakeError::Failed(cause.clone()));
-                if let Some(backend) = self.backend.version() {
-                    backend::record_failure(&backend, endpoint, &error, &self.context.shared.dialer);
-                }
-            }
-            Err(Fault::ClientGone) if can_cancel => upstream.cancel(),
-            Ok(()) if upstream.head().status == StatusCode::UNAUTHORIZED => {
-                self.caller().unauthorized(&self.backend.name, endpoint.address, record.user, &mut upstream);
-                if self.login.as_ref().is_some_and(|login| login.is_continued_by(&upstream)) {
-                    // An unfinished body would end both connections, and the login with them. Boxed, since this is rare.
-                    Box::pin(record.upload.send_rest(downstream, self.deadlines)).await?;
-                }
-            }
-            Err(_) | Ok(()) => {}
-        }
-        received.map(|()| upstream)
     }
 
     /// Returns the options for a response of this endpoint.
     pub(super) fn options_for(&self, endpoint: SocketAddr) -> ResponseOptions<'c> {
         let session = self.session.filter(|session| session.needs_token(endpoint));
         ResponseOptions { session: session.map(|session| (session, endpoint)), ..self.options }
-    }
-
-    fn request_head<'a>(
-        &'a self,
-        downstream: &'a Downstream,
-        body: Framing,
-        trace: Option<&'a TraceHeaders>,
-    ) -> RequestHead<'a> {
-        let forwarding = &self.context.forwarding;
-        let head =
-            RequestHead::forwarded(downstream.request(), self.rewrites, forwarding, self.protocol, body);
-        RequestHead { upgrade: head.upgrade && downstream.upgradable().is_some(), trace, ..head }
     }
 }
 
