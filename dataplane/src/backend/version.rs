@@ -3,16 +3,19 @@
 use std::hash::BuildHasher as _;
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
-use postern_config::{BackendKey, BackendSettings, ExternalHostname, ProxyProtocol, Transport};
+use postern_config::{BackendKey, BackendKind, BackendSettings, ExternalHostname, ProxyProtocol, Transport};
 
 use super::admission::Capacity;
 use super::endpoints::health::EjectionPolicy;
 use super::endpoints::{Endpoint, find};
 use super::lineage::{Latest, Lineage};
+use super::picker::Picker;
 use super::selection::algorithm::Selection;
 use super::selection::persistence::Persistence;
 use super::selection::preference::Preference;
+use super::selection::prefix::Prefix;
 use super::selection::retry_budget::RetryBudget;
 use crate::net::LogLimits;
 use crate::telemetry::traces::request::Callee;
@@ -38,6 +41,11 @@ pub(crate) struct Backend {
     pub(super) preference: Option<Box<Preference>>,
     /// How an endpoint is chosen; `None` takes the less busy of two.
     pub(super) selection: Option<Box<Selection>>,
+    /// Whether it is an InferencePool, or has the algorithm `Prefix`.
+    pub(crate) serves_models: bool,
+    /// Its part of the placements, if it has that algorithm.
+    pub(crate) prefix: Option<Prefix>,
+    pub(crate) picker: Option<Arc<Picker>>,
     /// How to speak TLS with the endpoints; `None` speaks cleartext.
     pub(crate) tls: Option<Arc<EndpointTls>>,
     /// How clients stay on one of the endpoints, unless the backendRef says it.
@@ -61,6 +69,10 @@ pub(crate) struct Backend {
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) struct BackendIndex(pub(crate) usize);
 
+/// How long a model server may be silent. It sends nothing before the end of a response that is not streamed, and the client libraries
+/// of OpenAI and Anthropic wait as long.
+const MODEL_IDLE: Duration = Duration::from_secs(600);
+
 impl Backend {
     pub(crate) fn new(
         key: &BackendKey,
@@ -82,6 +94,9 @@ impl Backend {
             endpoints: endpoints.into_iter().collect(),
             preference: None,
             selection: None,
+            serves_models: key.kind == BackendKind::InferencePool,
+            prefix: None,
+            picker: None,
             tls,
             persistence,
             capacity: None,
@@ -97,7 +112,20 @@ impl Backend {
     /// Gives it the settings of its BackendPolicies.
     pub(crate) fn with_settings(mut self, settings: Option<&Arc<BackendSettings>>) -> Self {
         self.settings = settings.cloned();
+        self.serves_models |= settings.is_some_and(|settings| settings.balances_by_prefix());
         self
+    }
+
+    /// Returns how long it may be silent if neither a rule nor a policy says. `default` is that time for other backends.
+    pub(crate) fn idle_timeout(&self, default: Duration) -> Duration {
+        if self.serves_models { default.max(MODEL_IDLE) } else { default }
+    }
+
+    /// Warns that its picker has failed, unless that was said a moment ago.
+    pub(crate) fn log_picker_failure(&self, cause: &str) {
+        if self.health_log.permits("picker") {
+            tracing::warn!(backend = %self.name, cause, "the endpoint picker gave no usable answer");
+        }
     }
 
     /// Returns a digest of the settings that decide which server responds, and what a connection tells it about the client.

@@ -234,6 +234,11 @@ impl Deadlines {
         self.backend_timeout.store(of_backend(limits.backend_idle, rule), Relaxed);
     }
 
+    /// Gives the backend at least this idle timeout.
+    pub(crate) fn extend_backend_idle(&self, time: Duration) {
+        self.backend_timeout.fetch_max(nanoseconds(time), Relaxed);
+    }
+
     /// Sets the timeout of the whole exchange.
     #[inline]
     pub(crate) fn set_request(&self, now: Instant, whole: Option<Duration>) {

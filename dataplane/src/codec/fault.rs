@@ -36,6 +36,12 @@ pub(crate) enum Fault {
     NoRoute,
     /// 413: the body is larger than a TrafficPolicy or a filter allows.
     BodyTooLarge,
+    /// 400: the listener routes by model, and the request names none beyond doubt, for this reason.
+    NoModel(&'static str),
+    /// 415: the same for a body that is encoded, or not declared as JSON.
+    NotJson,
+    /// 503: the endpoint picker of an InferencePool has given no usable answer.
+    Picker(String),
     /// 503: the budget for buffered bodies has no room for one that a filter or a TrafficPolicy needs.
     BufferFull,
     /// 503: there is no decision of the authorization service of the rule.
@@ -123,7 +129,8 @@ impl Fault {
     /// Returns the status of the response; `None` if the client is gone.
     pub(crate) fn status(&self) -> Option<StatusCode> {
         Some(match self {
-            Self::Malformed(_) => StatusCode::BAD_REQUEST,
+            Self::Malformed(_) | Self::NoModel(_) => StatusCode::BAD_REQUEST,
+            Self::NotJson => StatusCode::UNSUPPORTED_MEDIA_TYPE,
             Self::HeadTooLarge => StatusCode::REQUEST_HEADER_FIELDS_TOO_LARGE,
             Self::ClientTooSlow | Self::ClientSilent => StatusCode::REQUEST_TIMEOUT,
             Self::Method => StatusCode::METHOD_NOT_ALLOWED,
@@ -142,7 +149,7 @@ impl Fault {
             Self::BodyTooLarge => StatusCode::PAYLOAD_TOO_LARGE,
             Self::RateLimited(status) | Self::ConcurrencyLimited(status) => *status,
             Self::InvalidLimit => StatusCode::INTERNAL_SERVER_ERROR,
-            Self::BufferFull | Self::ProviderUnavailable | Self::LimitService => {
+            Self::BufferFull | Self::ProviderUnavailable | Self::LimitService | Self::Picker(_) => {
                 StatusCode::SERVICE_UNAVAILABLE
             }
             // BackendTrafficPolicySpec.retryConstraint: "After the retry budget has been exceeded, additional retries to the
@@ -173,6 +180,7 @@ impl Fault {
             Self::HeadTooLarge | Self::BodyTooLarge => Code::ResourceExhausted,
             Self::RateLimited(_) | Self::ConcurrencyLimited(_) => Code::ResourceExhausted,
             Self::NoRoute | Self::Method | Self::TransferCoding | Self::Version => Code::Unimplemented,
+            Self::NoModel(_) | Self::NotJson => Code::InvalidArgument,
             // Not one of those that clients retry.
             Self::Malformed(_) | Self::Loop | Self::InvalidListener | Self::InvalidRule => Code::Internal,
             Self::InvalidPolicy | Self::InvalidLimit | Self::SessionTooLarge => Code::Internal,
@@ -189,7 +197,9 @@ impl Fault {
             Self::BufferFull | Self::BackendLimit | Self::ProviderUnavailable | Self::LimitService => {
                 Code::Unavailable
             }
-            Self::Connect(_) | Self::Tls(_) | Self::InternalRedirect(_) => Code::Unavailable,
+            Self::Connect(_) | Self::Tls(_) | Self::InternalRedirect(_) | Self::Picker(_) => {
+                Code::Unavailable
+            }
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) | Self::Unreadable(_) => {
                 Code::Unavailable
             }
@@ -218,6 +228,8 @@ impl Fault {
             Self::Loop => "loop",
             Self::NoRoute => "no_route",
             Self::BodyTooLarge => "body_too_large",
+            Self::NoModel(_) | Self::NotJson => "no_model",
+            Self::Picker(_) => "picker_failed",
             Self::BufferFull => "buffer_full",
             Self::Authorization(_) | Self::AuthRequest(_) => "auth_failed",
             Self::AddressDenied => "address_denied",
@@ -256,6 +268,7 @@ impl Fault {
         match self {
             Self::Authorization(cause)
             | Self::AuthRequest(cause)
+            | Self::Picker(cause)
             | Self::Connect(cause)
             | Self::Tls(cause)
             | Self::Stale(cause)
@@ -293,7 +306,9 @@ impl Fault {
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Malformed(what) => what,
+            Self::Malformed(what) | Self::NoModel(what) => what,
+            Self::NotJson => "the request body has to be application/json in UTF-8, without a content coding",
+            Self::Picker(_) => "the endpoint picker is unavailable",
             Self::HeadTooLarge => "the request line or headers are too large",
             Self::ClientTooSlow | Self::ClientSilent => "the request did not arrive in time",
             Self::Method => "the method is not supported",

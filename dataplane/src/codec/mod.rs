@@ -19,6 +19,7 @@ pub(crate) mod http3;
 pub(crate) mod identity;
 pub(crate) mod local_reply;
 pub(crate) mod max_forwards;
+pub(crate) mod model_request;
 pub(crate) mod raw_target;
 pub(crate) mod refused;
 pub(crate) mod request_id;

@@ -13,6 +13,7 @@ use super::checks::Checks;
 use super::compile::Compiler;
 use super::exporters::Exporters;
 use super::retire::Reclaimer;
+use crate::backend::Placements;
 use crate::backend::resolver::{self, HostAddresses, HostResolver};
 use crate::guards::counters::Counters;
 use crate::guards::provider::{Arbiters, Providers};
@@ -29,6 +30,7 @@ pub struct Plane {
     control: Arc<tokio::sync::Mutex<Control>>,
     /// Those of the compiler, without its lock.
     pub(super) counters: Arc<Counters>,
+    pub(super) placements: Arc<Placements>,
     pub(super) ticket_keys: Arc<SharedTicketKeys>,
     pub(super) arbiters: Arc<Arbiters>,
     /// The task that connects those to the operator. It outlasts the subscription, since requests refresh sessions in a drain too.
@@ -115,7 +117,7 @@ impl Plane {
 
         let workers = Workers::start(shared.settings.workers, &shared)?;
         let (counters, ticket_keys) = (Arc::clone(&compiler.counters), compiler.ticket_keys());
-        let arbiters = compiler.providers.arbiters();
+        let (arbiters, placements) = (compiler.providers.arbiters(), compiler.placements());
         let control = Control {
             binds,
             ports: Ports::default(),
@@ -131,6 +133,7 @@ impl Plane {
             shared,
             control: Arc::new(tokio::sync::Mutex::new(control)),
             counters,
+            placements,
             ticket_keys,
             arbiters,
             elections: Mutex::default(),

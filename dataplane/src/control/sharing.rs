@@ -1,4 +1,5 @@
-//! Shares the counts of rate limits with the other replicas of the Gateway, through the leader among the operator's replicas.
+//! Shares the counts of rate limits and the requests to model servers with the other replicas of the Gateway, through the leader among
+//! the operator's replicas.
 //!
 //! The stream uses the connections of the subscription, since a pod may have only one to each replica of the operator.
 
@@ -12,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use futures::stream;
 use postern_common::Backoff;
-use postern_config::wire::{self, Relayed, SILENCE_TIMEOUT, Told};
+use postern_config::wire::{self, Counts, Relayed, SILENCE_TIMEOUT, Told};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{MissedTickBehavior, interval, sleep, sleep_until, timeout};
 use tonic::Status;
@@ -20,6 +21,7 @@ use tonic::Status;
 use super::channel::Client;
 use super::plane::Plane;
 use super::replicas::{Replica, Replicas};
+use crate::backend::{Peers, Placements};
 use crate::guards::counters::{Counters, Exchange, Share};
 use crate::telemetry::metrics::Metrics;
 
@@ -61,6 +63,7 @@ impl From<Status> for Alone {
 /// Keeps the counters of a plane in touch with those of the other replicas.
 pub(super) struct Sharing {
     counters: Arc<Counters>,
+    placements: Arc<Placements>,
     metrics: Metrics,
     /// Keeps the number of replicas for a restarted container that reaches no operator.
     file: Option<PathBuf>,
@@ -73,7 +76,8 @@ pub(super) struct Sharing {
 impl Sharing {
     pub(super) fn new(plane: &Plane, file: Option<PathBuf>) -> Self {
         let (counters, metrics) = (Arc::clone(&plane.counters), plane.shared.metrics.clone());
-        Self { counters, metrics, file, joined: None, logged: Some(Share::WHOLE) }
+        let placements = Arc::clone(&plane.placements);
+        Self { counters, placements, metrics, file, joined: None, logged: Some(Share::WHOLE) }
     }
 
     /// Shares counts whenever `is_wanted` says so, until its sender is dropped.
@@ -114,7 +118,8 @@ impl Sharing {
                 tracing::warn!(
                     %why,
                     replicas = self.counters.group().replicas(),
-                    "cannot share the counts of rate limits: this replica admits only its part of each limit"
+                    "cannot share counts with the other replicas: this one admits only its part of each rate limit, and \
+                     balances model servers alone"
                 );
             }
             tokio::select! {
@@ -132,6 +137,7 @@ impl Sharing {
             timeout(SILENCE_TIMEOUT, client.share(stream::poll_fn(move |cx| sent.poll_recv(cx)))).await;
         let mut incoming = opened.map_err(|_| Alone::Silent)??.into_inner();
         let mut exchange = Exchange::new(Arc::clone(&self.counters));
+        let mut peers = Peers::new(Arc::clone(&self.placements), Instant::now());
         let (mut ticks, mut count) = (interval(TICK), 0);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut until = Instant::now() + SILENCE_TIMEOUT;
@@ -140,10 +146,12 @@ impl Sharing {
                 relayed = incoming.message() => {
                     let relayed = relayed?.ok_or(Alone::NoLeader)?;
                     until = Instant::now() + SILENCE_TIMEOUT;
-                    self.receive(&relayed, &mut exchange, until)?;
+                    self.receive(&relayed, &mut exchange, &mut peers, until)?;
                 }
+                () = peers.changed() => {}
                 _ = ticks.tick() => {
                     let counts = exchange.outgoing(Instant::now()).map_err(|_| Alone::Overflow)?;
+                    peers.expire(Instant::now());
                     count += 1;
                     let told = Told { counts: wire::encode_counts(&counts), ping: count % TICKS_PER_PING == 0 };
                     // A stream that is closed says why on its other side.
@@ -155,10 +163,24 @@ impl Sharing {
                 }
                 () = sleep_until(until.into()) => return Err(Alone::Silent),
             }
+            // Half of the queue is left to the counts of rate limits, none of which may be lost.
+            if outgoing.capacity() > QUEUE / 2
+                && let Some(traffic) =
+                    peers.outgoing(self.counters.group().share(Instant::now()).present, Instant::now())
+            {
+                let counts = wire::encode_counts(&Counts { traffic: Some(traffic), ..Counts::default() });
+                _ = outgoing.try_send(Told { counts, ping: false });
+            }
         }
     }
 
-    fn receive(&mut self, relayed: &Relayed, exchange: &mut Exchange, until: Instant) -> Result<(), Alone> {
+    fn receive(
+        &mut self,
+        relayed: &Relayed,
+        exchange: &mut Exchange,
+        peers: &mut Peers,
+        until: Instant,
+    ) -> Result<(), Alone> {
         let (group, now) = (self.counters.group(), Instant::now());
         if relayed.replicas > 0 && relayed.replicas != group.replicas() {
             group.set_replicas(relayed.replicas);
@@ -169,15 +191,18 @@ impl Sharing {
         }
         group.set_present(relayed.present, until);
         let counts = wire::decode_counts(&relayed.counts);
-        exchange.incoming(&counts.map_err(|error| Status::invalid_argument(error.to_string()))?, now);
+        let counts = counts.map_err(|error| Status::invalid_argument(error.to_string()))?;
+        exchange.incoming(&counts, now);
+        counts.traffic.into_iter().for_each(|traffic| peers.incoming(traffic, now));
         if relayed.wants_levels {
+            peers.tell_index();
             exchange.tell_levels(now);
         }
         let share @ Share { present, replicas } = group.share(now);
         self.joined.get_or_insert(now);
         self.metrics.set_sharing(replicas, present, false);
         if self.logged.replace(share) != Some(share) {
-            tracing::info!(sharing = present, replicas, "sharing the counts of rate limits");
+            tracing::info!(sharing = present, replicas, "sharing counts with the other replicas");
         }
         Ok(())
     }

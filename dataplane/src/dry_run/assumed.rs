@@ -19,6 +19,7 @@ use crate::codec::body::Framing;
 use crate::codec::fault::Fault;
 use crate::codec::identity::{CLIENT_CERT, Identity};
 use crate::codec::local_reply::LocalReply;
+use crate::codec::model_request::MAX_MODEL_BODY;
 use crate::codec::target::{self, Rewrites};
 use crate::codec::transform::grpc_web::Call;
 use crate::filters::{AssumedToken, FilteredRequest, HttpFilter, PassedFilters};
@@ -27,7 +28,9 @@ use crate::guards::limits::Usage;
 use crate::guards::login::{self, Login, OwnPath};
 use crate::guards::{Policy, Refusal};
 use crate::net::{Inbound, VerifiedCertificate};
-use crate::pipeline::{Counting, Effects, Event, MatchedRoute, Passage, Proof, Stop};
+use crate::pipeline::{
+    Counting, Effects, Event, MODEL_HEADER, MatchedRoute, Passage, Proof, Stop, check_json,
+};
 use crate::state::{Action, BackendRef, Forward, State};
 
 /// A request that nobody has sent.
@@ -311,6 +314,19 @@ impl Effects for Assumed<'_> {
         }
         self.explanation.assumptions.extend(assumption);
         outcome
+    }
+
+    /// A question has no body, so its header stands for the model that the body names.
+    async fn model(&mut self) -> Result<Option<HeaderValue>, Fault> {
+        let model = self.question.headers.get(MODEL_HEADER).cloned();
+        if model.is_some() || !matches!(self.body, Framing::None | Framing::Length(0)) {
+            check_json(&self.head.headers)?;
+            self.check_length(NonZeroU64::new(MAX_MODEL_BODY as u64))?;
+            self.check_body()?;
+            self.head.remove_header(&header::EXPECT);
+            model.as_ref().ok_or(Fault::NoModel("the request body has no member `model`"))?;
+        }
+        Ok(model)
     }
 
     fn pinned<'m>(&self, rule: &'m Forward, _: &State) -> Option<&'m BackendRef> {

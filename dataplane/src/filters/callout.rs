@@ -80,14 +80,7 @@ impl CalloutResponse {
 impl Callout {
     /// Returns a unary gRPC call about a request with these headers.
     pub(crate) fn grpc(host: String, path: &str, message: &impl Message, request: &HeaderMap) -> Self {
-        let mut head = RequestHeader::build(Method::POST, b"/", None).expect("a valid target");
-        for (name, value) in [(header::CONTENT_TYPE, "application/grpc"), (header::TE, "trailers")] {
-            let _ = head.insert_header(name, value);
-        }
-        // The service may be behind this gateway itself.
-        for value in request.get_all(header::VIA) {
-            let _ = head.append_header(header::VIA, value);
-        }
+        let head = grpc_head(request);
         Self { head, host, path_and_query: path.into(), body: grpc::encode(message), asks_for: None }
     }
 
@@ -237,6 +230,19 @@ impl Callout {
         }
         Ok(response)
     }
+}
+
+/// Returns the method and the headers of a gRPC call about a request with these headers.
+pub(crate) fn grpc_head(request: &HeaderMap) -> RequestHeader {
+    let mut head = RequestHeader::build(Method::POST, b"/", None).expect("a valid target");
+    for (name, value) in [(header::CONTENT_TYPE, "application/grpc"), (header::TE, "trailers")] {
+        let _ = head.insert_header(name, value);
+    }
+    // The service may be behind this gateway itself.
+    for value in request.get_all(header::VIA) {
+        let _ = head.append_header(header::VIA, value);
+    }
+    head
 }
 
 /// Reads the rest of a response whose head was read. Fails if the body is larger than [`MAX_RESPONSE`].

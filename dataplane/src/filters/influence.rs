@@ -36,6 +36,11 @@ impl Computed {
 
     /// Returns whether the filters may have written a header.
     pub(crate) fn covers(&self, name: &HeaderName) -> bool {
-        self.is_any || self.names.covers(name)
+        self.is_any || self.names(name)
+    }
+
+    /// Returns whether the settings of the filters say that they write a header.
+    pub(crate) fn names(&self, name: &HeaderName) -> bool {
+        self.names.covers(name)
     }
 }

@@ -5,13 +5,14 @@ mod credentials;
 mod http3;
 mod logins;
 mod messages;
+mod models;
 mod tokens;
 
 /// Takes any bytes.
 pub type Target = fn(&[u8]);
 
 /// The targets by name.
-pub const TARGETS: [(&str, Target); 13] = [
+pub const TARGETS: [(&str, Target); 15] = [
     ("chunk", messages::chunk),
     ("credential", credentials::credential),
     ("discovery", tokens::discovery),
@@ -22,7 +23,9 @@ pub const TARGETS: [(&str, Target); 13] = [
     ("http3", http3::stream),
     ("key-set", tokens::key_set),
     ("login", logins::cookies),
+    ("model", models::body),
     ("path", messages::path),
+    ("picker", crate::http::picker_laws::replies),
     ("proxy", connections::proxy),
     ("token", tokens::token),
 ];

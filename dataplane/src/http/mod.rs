@@ -7,3 +7,5 @@ mod proxy;
 
 pub(crate) use self::conn::{serve_http1, serve_http2, serve_http3};
 pub(crate) use self::context::ConnectionContext;
+#[cfg(any(test, feature = "fuzz"))]
+pub(crate) use self::proxy::picker_laws;

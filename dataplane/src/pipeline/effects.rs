@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::num::NonZeroU64;
 use std::sync::Arc;
 
+use http::HeaderValue;
 use postern_config::routing::Candidate;
 
 use super::{Counting, Event, MatchedRoute, Passage};
@@ -112,6 +113,9 @@ pub(crate) trait Effects: Send {
         request: &mut FilteredRequest<'_>,
         state: &State,
     ) -> impl Future<Output = Result<Option<LocalReply>, Fault>> + Send;
+
+    /// Returns the model that the body names; `None` if there is no body. Fails if the body names none beyond doubt.
+    fn model(&mut self) -> impl Future<Output = Result<Option<HeaderValue>, Fault>> + Send;
 
     /// Returns the backendRef that the request has to take, whatever the weights say.
     fn pinned<'m>(&self, rule: &'m Forward, state: &State) -> Option<&'m BackendRef>;

@@ -16,6 +16,7 @@ mod ingresses;
 mod limits;
 mod lingering;
 mod login;
+mod model;
 pub(crate) mod response;
 mod select;
 mod standing;
@@ -30,6 +31,7 @@ pub(crate) use self::effects::{Effects, Proof};
 pub(crate) use self::identity::ConnectionIdentity;
 pub(crate) use self::ingresses::redirect::{ACCEL_REDIRECT, OUTSIDE_OF_INGRESS};
 pub(crate) use self::limits::Counting;
+pub(crate) use self::model::{MODEL_HEADER, check_json};
 pub(crate) use self::select::MatchedRoute;
 pub use self::trace::Step;
 pub(crate) use self::trace::{Event, Waiver};
@@ -94,7 +96,7 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         state: &mut StateGuard,
         slot: &'m mut Option<MatchedRoute>,
     ) -> Result<Destination<'m>, Stop> {
-        if !state.listener_filters.is_empty() {
+        if state.waits_before_routing {
             hold_for_long(state);
         }
         // These two come first, since a refused request has its ID, its client and the settings of its listener too.
@@ -104,6 +106,9 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         if let Some(filters) = self.listener_filters(state, listener) {
             self.filter(Step::ListenerFilters, filters, state).await?;
             self.follow_listener_filters();
+        }
+        if self.routes_by_model() {
+            Box::pin(self.read_model(state)).await?;
         }
         let Some(matched) = self.select(state, &mut listener, slot)? else {
             let chain = self.guards_of_listener(state, listener).ok_or(Fault::NoRoute)?;

@@ -16,6 +16,8 @@ pub enum Step {
     Head,
     /// Runs the filters of the listener.
     ListenerFilters,
+    /// Writes the model of the body into a header.
+    Model,
     /// Selects the rule.
     Routing,
     /// Applies AccessPolicies and RateLimitPolicies.

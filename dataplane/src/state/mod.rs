@@ -20,7 +20,7 @@ pub(crate) use self::primary::Primary;
 pub use self::process::ProcessBudgets;
 pub(crate) use self::shared::Shared;
 use crate::backend::persistence::{Persistence, Session, SessionKeys};
-use crate::backend::{Backend, BackendIndex, Weighted};
+use crate::backend::{Backend, BackendIndex, Picker, Weighted};
 use crate::codec::RequestHeader;
 use crate::filters::traffic::TrafficTable;
 use crate::filters::{Filters, PassedFilters};
@@ -41,6 +41,8 @@ pub(crate) struct State {
     pub(crate) table: Arc<RouteTable<Arc<Action>>>,
     /// What requests pass before a rule is selected, by listener. Most listeners have nothing here.
     pub(crate) listener_filters: Arc<ListenerFilters>,
+    /// Whether a listener has filters, or routes by model.
+    pub(crate) waits_before_routing: bool,
     /// The TrafficPolicies, if there are any.
     pub(crate) traffic: Option<Arc<TrafficTable>>,
     /// The AccessPolicies.
@@ -236,6 +238,11 @@ impl State {
     /// Searches all backends for a name. Unlike an index, that is valid in any state.
     pub(crate) fn backend_named(&self, name: &str) -> Option<&Arc<Backend>> {
         self.backends.iter().find(|backend| *backend.name == *name)
+    }
+
+    /// Returns the backend of a picker, which may have been compiled for another state.
+    pub(crate) fn backend_of(&self, Picker { backend: (name, index), .. }: &Picker) -> Option<&Arc<Backend>> {
+        self.backends.get(index.0).filter(|it| *it.name == **name).or_else(|| self.backend_named(name))
     }
 
     /// Returns the session that a request with these headers belongs to, or a new one; `None` without session persistence. Boxed,

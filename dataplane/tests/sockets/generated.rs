@@ -8,6 +8,7 @@ fn generated_code_matches_the_proto_files() {
     for (folder, file, package) in [
         ("config/proto", "config.proto", "postern.config.v1"),
         ("proto", "ext_authz.proto", "envoy.service.auth.v3"),
+        ("proto/ext_proc", "ext_proc.proto", "envoy.service.ext_proc.v3"),
         ("proto/ratelimit", "rls.proto", "envoy.service.ratelimit.v3"),
     ] {
         let folder = Path::new(folder);

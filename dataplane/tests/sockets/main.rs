@@ -17,6 +17,7 @@ mod last_good;
 mod limits;
 mod login;
 mod messages;
+mod models;
 mod multiplexing;
 mod observability;
 mod own_filters;

@@ -12,6 +12,7 @@ use crate::backend::endpoints::proxy_protocol::ProxyHeader;
 use crate::backend::endpoints::{Drawbacks, Endpoint, InFlight};
 use crate::backend::selection::algorithm::KeyHash;
 use crate::backend::selection::connects::Connects;
+use crate::backend::selection::prefix::Prompt;
 
 /// What a request or a forwarded connection needs.
 pub(super) struct Demand {
@@ -23,6 +24,7 @@ pub(super) struct Demand {
     /// Whether a session or a login has chosen it.
     is_pinned: bool,
     hash: Option<KeyHash>,
+    pub(super) prompt: Option<Prompt>,
     /// The endpoints that have failed the same request.
     pub(super) failed: Vec<SocketAddr>,
     pub(super) usage: Usage,
@@ -60,6 +62,7 @@ impl Demand {
             chosen: chosen.into_endpoint(),
             is_pinned,
             hash: connects.hash,
+            prompt: connects.steering.as_ref().map(|steering| steering.prompt.clone()),
             failed: connects.failed.clone(),
             usage,
             worker: thread::current().id(),

@@ -144,7 +144,7 @@ impl Ledger {
     }
 
     /// Returns the requests in flight at an endpoint.
-    fn requests_at(&self, address: SocketAddr) -> u32 {
+    pub(super) fn requests_at(&self, address: SocketAddr) -> u32 {
         self.requests_at.get(&address).copied().unwrap_or(0)
     }
 
@@ -167,7 +167,8 @@ impl Ledger {
                 continue;
             }
             let Some(waiter) = self.queue.waiters.remove(&ticket) else { break };
-            match self.place(&waiter.demand, &awaited) {
+            let since = Some(waiter.since).filter(|_| !self.queue.is_reversed());
+            match self.place(&waiter.demand, since, &awaited) {
                 Some((endpoint, Offer::Grant(grant))) => {
                     turns += u32::from(newcomer != Some(ticket));
                     self.admit(ticket, waiter, endpoint, grant);
@@ -212,6 +213,16 @@ impl Ledger {
         self.decisions.extend(
             self.queue.waiters.remove(&ticket).map(|waiter| (ticket, waiter.answer, Err(NotAdmitted::Full))),
         );
+    }
+
+    /// Returns since when the first requests wait that would take any room that another replica leaves, at most so many.
+    pub(super) fn waiting(&self, most: usize) -> Vec<Instant> {
+        let takes_any = |Waiter { demand, .. }: &&Waiter| {
+            self.shared_limit(demand).is_some()
+                && demand.fixed_address().is_none()
+                && self.limits.connections.is_none()
+        };
+        self.queue.waiters.values().take(most).filter(takes_any).map(|waiter| waiter.since).collect()
     }
 
     /// Returns whether the caller has to start the task that calls [`Self::sweep`].

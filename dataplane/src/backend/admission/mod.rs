@@ -121,7 +121,7 @@ impl Choice<'_> {
         let Some(capacity) = backend.capacity.clone() else {
             return Ok(Admitted { backend, endpoint, admission: None });
         };
-        let limit = backend.pending_timeout();
+        let (limit, prefix) = (backend.pending_timeout(), backend.prefix.clone());
         let demand = Demand::new(backend, endpoint, is_pinned, connects, usage);
         let (sender, mut answer) = oneshot::channel();
         let (ticket, needs_sweeper) = capacity.change(|ledger| {
@@ -141,6 +141,7 @@ impl Choice<'_> {
         let admitted = match answer.try_recv() {
             Ok(answer) => answer?,
             Err(_) => {
+                prefix.iter().for_each(|prefix| prefix.announce());
                 let _pending = dialer.metrics.pending();
                 Queued(&capacity, ticket).wait(answer, limit).await?
             }
@@ -171,6 +172,16 @@ impl Capacity {
     /// Closes connections as soon as they are unused, until the next version. The limits stay.
     pub(super) fn keep_no_connections(self: &Arc<Self>) {
         self.change(|ledger| ledger.connections.keep_none());
+    }
+
+    /// Returns since when the first requests of its queue wait, as the other replicas are told.
+    pub(super) fn waiting(&self, most: usize) -> Vec<Instant> {
+        lock(&self.0).waiting(most)
+    }
+
+    /// Admits the requests for which other replicas have left room.
+    pub(super) fn reconsider(self: &Arc<Self>) {
+        self.change(|_| ());
     }
 
     /// Changes the ledger, and admits those who then can be.

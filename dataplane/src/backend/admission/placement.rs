@@ -3,6 +3,8 @@
 use std::collections::HashSet;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::Instant;
 
 use super::connections::Offer;
 use super::demand::Demand;
@@ -10,13 +12,15 @@ use super::ledger::Ledger;
 use super::vacancies::family;
 use crate::backend::endpoints::{Drawbacks, Endpoint, find};
 use crate::backend::selection::balance::draw_best_by;
+use crate::backend::selection::prefix::Prefix;
 
 impl Ledger {
     /// Takes a connection, or the right to make one; `None` if the request has to wait. `awaited` are the endpoints that requests
-    /// with an earlier turn wait for.
+    /// with an earlier turn wait for. `since` is when the request began to wait, if the queue is in the order of arrival.
     pub(super) fn place(
         &mut self,
         demand: &Demand,
+        since: Option<Instant>,
         awaited: &HashSet<SocketAddr>,
     ) -> Option<(Arc<Endpoint>, Offer)> {
         let is_per_endpoint = self.limits.is_per_endpoint;
@@ -25,9 +29,12 @@ impl Ledger {
         }
         let is_fixed = demand.fixed_address().is_some();
         // While the request has waited, its endpoint may have failed.
-        let chosen = match is_fixed || demand.chosen.drawbacks(&demand.failed) <= demand.drawbacks {
-            true => &demand.chosen,
-            false => draw_best_by(demand.peers(), |peer| demand.rate(peer)),
+        let chosen = match &demand.backend.prefix {
+            Some(prefix) if !is_fixed && demand.drawbacks == Drawbacks::NONE => {
+                &self.choose_by_prompt(prefix, demand, since, awaited)?
+            }
+            _ if is_fixed || demand.chosen.drawbacks(&demand.failed) <= demand.drawbacks => &demand.chosen,
+            _ => draw_best_by(demand.peers(), |peer| demand.rate(peer)),
         };
         let address = chosen.address;
         // An endpoint with drawbacks may be on trial, so its request must not go elsewhere only to reuse a connection.
@@ -48,6 +55,38 @@ impl Ledger {
             None if !insists => Some((Arc::clone(chosen), self.connections.replace(demand, address)?)),
             placed => placed,
         }
+    }
+
+    /// Chooses among the endpoints that have room now; `None` if that room is for older requests of other replicas.
+    fn choose_by_prompt(
+        &self,
+        prefix: &Prefix,
+        demand: &Demand,
+        since: Option<Instant>,
+        awaited: &HashSet<SocketAddr>,
+    ) -> Option<Arc<Endpoint>> {
+        let least = demand.peers().iter().map(|peer| demand.rate(peer)).min()?;
+        let is_open = |peer: &&Arc<Endpoint>| {
+            demand.rate(peer) <= least && self.has_room(demand, peer.address, awaited)
+        };
+        let open = Vec::from_iter(demand.peers().iter().filter(is_open).cloned());
+        if let Some((limit, since)) = self.shared_limit(demand).zip(since) {
+            let room = open.iter().map(|peer| limit.saturating_sub(self.requests_of_gateway(peer)) as usize);
+            if room.sum::<usize>() <= prefix.waiting_before(since) {
+                return None;
+            }
+        }
+        demand.backend.choose_by_prompt_among(&open, demand.prompt.as_ref(), &demand.failed)
+    }
+
+    /// Returns the limit on the requests at each endpoint, if it counts those of all replicas.
+    pub(super) fn shared_limit(&self, demand: &Demand) -> Option<u32> {
+        let is_shared = self.limits.is_per_endpoint && demand.is_request() && demand.backend.prefix.is_some();
+        self.limits.requests.filter(|_| is_shared)
+    }
+
+    fn requests_of_gateway(&self, endpoint: &Endpoint) -> u32 {
+        self.requests_at(endpoint.address).saturating_add(endpoint.elsewhere.load(Relaxed))
     }
 
     /// Takes a connection at the next endpoint with room, among the peers of the chosen one that have the least drawbacks.
@@ -101,6 +140,10 @@ impl Ledger {
     }
 
     fn has_room(&self, demand: &Demand, address: SocketAddr, awaited: &HashSet<SocketAddr>) -> bool {
-        !awaited.contains(&address) && (!demand.is_request() || self.has_room_for_request(address))
+        let is_full =
+            |limit| demand.backend.find(address).is_some_and(|it| self.requests_of_gateway(it) >= limit);
+        !awaited.contains(&address)
+            && (!demand.is_request() || self.has_room_for_request(address))
+            && !self.shared_limit(demand).is_some_and(is_full)
     }
 }

@@ -14,6 +14,8 @@ use super::reuse::Reuse;
 pub(crate) struct Endpoint {
     /// First, so that it shares a cache line with the reference count of its `Arc`. Each request changes both.
     pub(in crate::backend) in_flight: AtomicU32,
+    /// The requests that the other replicas of the Gateway have in flight. Only told for the algorithm `Prefix`.
+    pub(in crate::backend) elsewhere: AtomicU32,
     pub(crate) address: SocketAddr,
     pub(in crate::backend) health: Health,
     /// When the last connection attempt failed, in milliseconds since the first use; 0 if never.
@@ -61,11 +63,17 @@ impl Endpoint {
         Self {
             address,
             in_flight: AtomicU32::new(0),
+            elsewhere: AtomicU32::new(0),
             health: Health::default(),
             last_failure: AtomicU64::new(0),
             cutoffs_until: AtomicU64::new(0),
             reuse: Reuse::default(),
         }
+    }
+
+    /// Returns the requests in flight of all replicas that this one hears.
+    pub(in crate::backend) fn load_of_gateway(&self) -> u64 {
+        u64::from(self.in_flight.load(Relaxed)) + u64::from(self.elsewhere.load(Relaxed))
     }
 
     /// Records a failed connection attempt.

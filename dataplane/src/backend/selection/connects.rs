@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use super::algorithm::KeyHash;
+use super::steering::Steering;
 use crate::backend::Backend;
 use crate::backend::endpoints::InFlight;
 
@@ -17,6 +18,8 @@ pub(crate) struct Connects {
     pub(crate) failed: Vec<SocketAddr>,
     /// The hash that chooses the endpoint, if the backend has consistent hashing.
     pub(crate) hash: Option<KeyHash>,
+    /// What chooses the endpoint, if the backend serves models.
+    pub(crate) steering: Option<Arc<Steering>>,
 }
 
 /// How many endpoints are tried until one accepts a connection.
@@ -28,7 +31,7 @@ impl Connects {
             None => backend.endpoints().len().min(MAX_CONNECTS),
             Some(preference) => preference.max_connects(),
         };
-        Self { most, refusals: 0, failed: Vec::new(), hash: None }
+        Self { most, refusals: 0, failed: Vec::new(), hash: None, steering: None }
     }
 
     /// Goes on with a later version of the backend, which may have more endpoints to try.
@@ -53,6 +56,9 @@ impl Connects {
     /// Returns the next endpoint, and whether it is the one that a session or a login has `held`; `None` if the backend has none.
     #[inline]
     pub(crate) fn choose(&self, backend: &Backend, held: Option<SocketAddr>) -> Option<(InFlight, bool)> {
+        if let Some(steering) = &self.steering {
+            return steering.choose(backend, held, &self.failed);
+        }
         match held.and_then(|address| backend.take(address)) {
             Some(kept) => Some((kept, true)),
             None => Some((backend.choose_for(self.hash, &self.failed)?, false)),

@@ -1,4 +1,4 @@
-//! The bodies of the unary gRPC calls that the gateway makes itself.
+//! The bodies of the gRPC calls that the gateway makes itself.
 
 use bytes::{BufMut as _, Bytes, BytesMut};
 use http::{HeaderMap, StatusCode};
@@ -20,7 +20,7 @@ pub(crate) enum CallError {
 }
 
 /// The length of what precedes a message: a flag for compression, and the size in four bytes.
-const PREFIX: usize = 5;
+pub(crate) const PREFIX: usize = 5;
 
 /// Returns the body of a request with this message, which has to be smaller than 4 GiB.
 pub(crate) fn encode(message: &impl Message) -> Bytes {

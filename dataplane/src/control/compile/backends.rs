@@ -7,7 +7,7 @@ use postern_config::{self as config, BackendKey, BackendSettings, Balancing, Con
 
 use super::persistence;
 use crate::backend::resolver::HostAddresses;
-use crate::backend::{Backend, BackendIndex, Endpoint, RetryBudget, Succession};
+use crate::backend::{Backend, BackendIndex, Endpoint, Picker, Placements, RetryBudget, Succession};
 use crate::state::Addresses;
 use crate::tls::{Credentials, EndpointTlsSettings};
 
@@ -32,6 +32,7 @@ pub(super) struct Backends {
     /// The zone of this data plane, if it is known.
     zone: Option<String>,
     hosts: Arc<HostAddresses>,
+    pub(super) placements: Arc<Placements>,
 }
 
 /// How many removed backends may keep their index, on top of as many as there are live ones, before all are
@@ -59,9 +60,18 @@ impl Backends {
         let (tls, wanted) = (std::mem::take(&mut self.tls), std::mem::take(&mut self.wanted));
         let (balancing, zone) = (std::mem::take(&mut self.balancing), self.zone.take());
         let (settings, hosts) = (std::mem::take(&mut self.settings), Arc::clone(&self.hosts));
-        let unpublished = std::mem::take(&mut self.unpublished);
-        let renumbered =
-            Self { unpublished, tls, wanted, balancing, settings, zone, hosts, ..Self::default() };
+        let (unpublished, placements) = (std::mem::take(&mut self.unpublished), Arc::clone(&self.placements));
+        let renumbered = Self {
+            unpublished,
+            tls,
+            wanted,
+            balancing,
+            settings,
+            zone,
+            hosts,
+            placements,
+            ..Self::default()
+        };
         let before = std::mem::replace(self, renumbered);
         for (key, backend) in &self.wanted.clone() {
             if let Some(kept) = before.index.get(key).map(|index| &before.all[*index]) {
@@ -115,7 +125,9 @@ impl Backends {
         else {
             return;
         };
-        next = next.succeeding(&before);
+        let picker = wanted.and_then(|wanted| wanted.picker.as_ref());
+        next.picker = picker.map(|picker| Arc::new(Picker::new(picker, self.index(&picker.backend))));
+        next = next.placing(&self.placements, &before).succeeding(&before);
         self.count_addresses(&next, 1);
         self.count_addresses(&before, -1);
         // A request that waits must not reach the last endpoints against a fault, or with outdated TLS settings.
@@ -169,6 +181,8 @@ impl Backends {
             && now.settings.as_ref() == settings
             && now.external_hostname == wanted.external_hostname
             && now.standby == standby
+            && now.picker.is_none()
+            && wanted.picker.is_none()
             && now.has_fault == wanted.fault.is_some()
             && is_plain
             && now.endpoints().iter().map(|endpoint| &endpoint.address).eq(addresses.iter())

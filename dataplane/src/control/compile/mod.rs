@@ -22,7 +22,7 @@ use self::backends::Backends;
 use self::rule_names::{Named, RuleNames};
 use crate::backend::persistence::{Persistence, SessionKeys};
 use crate::backend::resolver::HostAddresses;
-use crate::backend::{Backend, BackendIndex, Weighted};
+use crate::backend::{Backend, BackendIndex, Placements, Weighted};
 use crate::filters::traffic::TrafficTable;
 use crate::filters::{Filters, next_edition};
 use crate::guards::RuleGuards;
@@ -88,6 +88,11 @@ impl Compiler {
         self.kept.session_keys = Arc::clone(&other.own_session_keys);
     }
 
+    /// Returns what its backends know of the prompts that model servers were sent.
+    pub(crate) fn placements(&self) -> Arc<Placements> {
+        Arc::clone(&self.backends.placements)
+    }
+
     /// Returns where all listeners that it compiles read the shared keys of session tickets.
     pub(crate) fn ticket_keys(&self) -> Arc<SharedTicketKeys> {
         Arc::clone(&self.server_configs.shared_keys)
@@ -124,6 +129,9 @@ impl Compiler {
         }
         self.backends.update(config, (&self.credentials, new_credentials), hosts, self.location.zone(config));
         if before.session_keys != config.session_keys {
+            if let Some(key) = config.session_keys.values().find(|key| key.is_current) {
+                self.backends.placements.derive_key(&key.secret);
+            }
             self.kept.session_keys = match config.session_keys.is_empty() {
                 true => Arc::clone(&self.own_session_keys),
                 false => Arc::new(SessionKeys::new(&config.session_keys)),
@@ -200,6 +208,8 @@ impl Compiler {
         let index = &mut |key: &BackendKey| self.backends.index(key);
         let previous = self.kept.traffic.take().filter(|_| !renumber);
         self.kept.traffic = TrafficTable::new(config, previous.as_deref(), index).map(Arc::new);
+        self.kept.waits_before_routing = !self.kept.listener_filters.is_empty()
+            || self.kept.traffic.as_ref().is_some_and(|it| it.routes_by_model());
         self.kept.guards = Arc::new(self.kept.guards.updated(config, renumber, &self.providers, index));
         self.kept.limits =
             LimitTable::updated(self.kept.limits.as_ref(), config, renumber, &self.counters, index);

@@ -62,8 +62,8 @@ impl Subscriber {
             self.held.version = version;
         }
         let failed = self.plane.apply(self.served(&refused)).await.failed;
-        self.has_shared_limits
-            .send_replace(self.held.config.rate_limit_policies.values().any(|it| it.is_shared()));
+        let has_shared_limit = self.held.config.rate_limit_policies.values().any(|it| it.is_shared());
+        self.shares_counts.send_replace(has_shared_limit || self.plane.placements.is_used());
         tracing::debug!(version = %self.held.version, "serving a new version of the configuration");
         self.to_save.send_replace(Some((self.held.clone(), refused.clone())));
         self.state.send_modify(|state| {

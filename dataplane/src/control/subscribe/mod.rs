@@ -38,7 +38,7 @@ pub struct Subscriber {
     gone: watch::Sender<Option<Instant>>,
     replicas: Replicas,
     freshness: Freshness,
-    has_shared_limits: watch::Sender<bool>,
+    shares_counts: watch::Sender<bool>,
     /// Where the number of replicas is saved.
     replicas_file: Option<PathBuf>,
 }
@@ -64,7 +64,7 @@ impl Subscriber {
             gone: watch::Sender::default(),
             replicas: Replicas::default(),
             freshness: Freshness { is_connected: false, heard: std::time::Instant::now(), age: None },
-            has_shared_limits: watch::Sender::default(),
+            shares_counts: watch::Sender::default(),
             replicas_file: None,
         }
     }
@@ -113,7 +113,7 @@ impl Subscriber {
         let reporting =
             report_to_others(channel.clone(), self.state(), followed.subscribe(), self.replicas.clone());
         let sharing = Sharing::new(&self.plane, self.replicas_file.take());
-        let sharing = sharing.run(self.replicas.clone(), self.has_shared_limits.subscribe());
+        let sharing = sharing.run(self.replicas.clone(), self.shares_counts.subscribe());
         let expiring = ticket_keys::expire(Arc::clone(&self.plane.ticket_keys));
         let discovering = discover(&channel, self.replicas.clone());
         self.set_freshness(self.freshness);

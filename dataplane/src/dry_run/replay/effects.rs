@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::num::NonZeroU64;
 use std::sync::{Arc, OnceLock};
 
-use http::StatusCode;
+use http::{HeaderValue, StatusCode};
 use postern_config::access::Claims;
 use postern_config::routing::{self, Candidate};
 
@@ -21,7 +21,7 @@ use crate::guards::limits::Usage;
 use crate::guards::login::{self, Login, OwnPath};
 use crate::guards::{Policy, Refusal};
 use crate::net::Inbound;
-use crate::pipeline::{Counting, Effects, Event, MatchedRoute, Passage, Proof, Step, Stop};
+use crate::pipeline::{Counting, Effects, Event, MODEL_HEADER, MatchedRoute, Passage, Proof, Step, Stop};
 use crate::state::local::Local;
 use crate::state::{Action, BackendRef, Forward, State};
 
@@ -242,6 +242,15 @@ impl Effects for Replayed<'_> {
             self.may_differ(Some(field));
         }
         outcome
+    }
+
+    /// No log has the body. Only Postern's own can have the header that was read from it.
+    async fn model(&mut self) -> Result<Option<HeaderValue>, Fault> {
+        let model = self.head.headers.get(MODEL_HEADER).cloned();
+        if model.is_none() && *self.evidence.body().end() > 0 {
+            self.may_refuse(Some(Field::Named("model")));
+        }
+        Ok(model)
     }
 
     fn pinned<'m>(&self, rule: &'m Forward, _: &State) -> Option<&'m BackendRef> {

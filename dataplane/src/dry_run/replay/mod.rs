@@ -101,7 +101,7 @@ impl Explainer {
                 times_out: effects.times_out(
                     &destination,
                     &passage.filters,
-                    shared.settings.limits.backend_idle,
+                    state.backend(destination.backend).idle_timeout(shared.settings.limits.backend_idle),
                 ),
                 backend: Arc::clone(&state.backend(destination.backend).name),
                 target: passage.rewrites.path_and_query.take(),

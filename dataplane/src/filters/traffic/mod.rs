@@ -38,6 +38,7 @@ pub(crate) struct Traffic {
     response_headers: Option<Arc<PolicyHeaders>>,
     pub(crate) use_client_protocol: Option<bool>,
     cache: Option<CachePolicy>,
+    pub(crate) model_routing: Option<Arc<config::ModelRouting>>,
     /// Stands for the policy in keys of the cache. It is 0 for inherited settings, and if only timeouts and retries are set.
     edition: u64,
 }
@@ -103,6 +104,7 @@ impl Traffic {
             }),
             timeouts: policy.timeouts,
             balancing: policy.balancing.clone().map(Arc::new),
+            model_routing: policy.model_routing.clone().map(Arc::new),
             retry: policy.retry.clone().map(Arc::new),
             request_body: policy.request_body,
             use_client_protocol: policy.use_client_protocol,
@@ -147,6 +149,7 @@ impl Traffic {
             balancing: of(levels, TrafficField::Balancing, |policy| &policy.balancing),
             compression: of(levels, TrafficField::Compression, |it| &it.compression),
             timeouts: of(levels, TrafficField::Timeouts, |it| &it.timeouts),
+            model_routing: of(levels, TrafficField::ModelRouting, |it| &it.model_routing),
             retry: of(levels, TrafficField::Retry, |it| &it.retry),
             request_body: of(levels, TrafficField::RequestBody, |it| &it.request_body),
             request_buffer: of(levels, TrafficField::RequestBuffer, |it| &it.request_buffer),

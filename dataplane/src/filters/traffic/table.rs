@@ -105,6 +105,11 @@ impl TrafficTable {
         Some(table)
     }
 
+    /// Returns whether any listener routes by model.
+    pub(crate) fn routes_by_model(&self) -> bool {
+        self.listeners.values().any(|traffic| traffic.model_routing.is_some())
+    }
+
     /// Returns the settings for the requests of a listener that match no rule; `None` if no policy covers them.
     pub(crate) fn of_listener(&self, listener: &str) -> Option<Arc<Traffic>> {
         self.listeners.get(listener).cloned()

@@ -4,16 +4,18 @@ use std::num::NonZeroU64;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use http::header;
+use http::{HeaderValue, header};
 use postern_config::routing::Candidate;
 use tokio::time::Instant;
 
 use super::record::RequestRecord;
 use super::traffic;
+use crate::codec::body::Framing;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::local_reply::LocalReply;
+use crate::codec::model_request::{MAX_MODEL_BODY, ModelRequest};
 use crate::codec::transform::Transforms;
 use crate::codec::transform::base64::Base64Decoder;
 use crate::codec::transform::grpc_web::Call;
@@ -24,7 +26,7 @@ use crate::guards::limits::Usage;
 use crate::guards::login::{Login, OwnPath};
 use crate::guards::{Policy, Refusal};
 use crate::http::context::ConnectionContext;
-use crate::pipeline::{Counting, Effects, MatchedRoute, Passage, Proof};
+use crate::pipeline::{Counting, Effects, MatchedRoute, Passage, Proof, check_json};
 use crate::state::{Action, BackendRef, Forward, State, Target};
 use crate::telemetry::traces::request::RequestTrace;
 
@@ -160,6 +162,18 @@ impl Effects for Live<'_> {
         while_open(self.downstream, self.deadlines, waiting).await
     }
 
+    async fn model(&mut self) -> Result<Option<HeaderValue>, Fault> {
+        if matches!(self.record.upload.framing(self.downstream), Framing::None | Framing::Length(0)) {
+            return Ok(None);
+        }
+        check_json(&self.head().headers)?;
+        let body = self.record.upload.read_whole(self.downstream, MAX_MODEL_BODY, self.deadlines).await?;
+        if body.is_empty() {
+            return Ok(None);
+        }
+        ModelRequest::scan(&body).and_then(|request| request.model()).map(Some).map_err(Fault::NoModel)
+    }
+
     /// The steps of a login that is bound to connections have to reach one backend.
     #[inline]
     fn pinned<'m>(&self, rule: &'m Forward, state: &State) -> Option<&'m BackendRef> {
@@ -232,7 +246,7 @@ impl Live<'_> {
 }
 
 /// Waits for a decision about a request, unless the client leaves. The time is not the client's to account for.
-async fn while_open<T>(
+pub(super) async fn while_open<T>(
     downstream: &mut Downstream,
     deadlines: &Deadlines,
     step: impl Future<Output = Result<T, Fault>>,

@@ -10,6 +10,7 @@ use bytes::Bytes;
 use http::{HeaderMap, Method, StatusCode, header};
 use postern_config::Timeouts;
 
+use super::models::ModelResponse;
 use super::source::ResponseSource;
 use super::transformed::{self, OpenBody};
 use super::tunnel;
@@ -69,6 +70,8 @@ pub(super) struct ResponseProgress {
     pub(super) interrupted: Option<Box<OpenBody>>,
     /// What goes on as a tunnel, after a 101.
     pub(super) switched: Option<Box<tunnel::Switched>>,
+    /// What watches the response, if the backend serves models.
+    pub(super) of_model: Option<Box<ModelResponse>>,
     /// Counts the request as in progress.
     pub(super) active: Option<Active>,
 }
@@ -130,7 +133,17 @@ pub(super) async fn respond(
         return Box::pin(tunnel::switch(downstream, upstream, upload, options, deadlines, progress)).await;
     }
 
-    let copied = copy_response(downstream, &mut upstream, upload, options, deadlines, progress).await;
+    let copied = match progress.of_model.take() {
+        None => copy_response(downstream, &mut upstream, upload, options, deadlines, progress).await,
+        Some(response) => {
+            // Boxed: its future would enlarge that of every request.
+            Box::pin(async {
+                let mut source = response.watch(&mut upstream, &options.connection.shared.metrics);
+                copy_response(downstream, &mut source, upload, options, deadlines, progress).await
+            })
+            .await
+        }
+    };
     match &copied {
         Ok(()) if upload.is_sent() => upstream.return_to_pool(options.limits),
         Err(Fault::ClientGone) if downstream.can_cancel() => upstream.cancel(),

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
+use futures::FutureExt as _;
 use tokio::time::{Instant, sleep};
 
 use super::ingresses::spool::Spool;
@@ -51,6 +52,8 @@ enum Claiming {
     AtOnce,
     /// As it arrives.
     InSteps,
+    /// All that it can need, if there is room at once. Otherwise the rest is not read.
+    IfRoom,
 }
 
 /// The largest part of a request body that is kept for a retry, in bytes.
@@ -99,6 +102,21 @@ impl KeptBody {
     ) -> Result<Bytes, Fault> {
         self.read(downstream, size, Claiming::InSteps, deadlines, count).await?;
         self.joined()
+    }
+
+    /// Reads and keeps the body if it has at most `size` bytes and the budget has room for it now, and returns it if it is whole.
+    /// Adds its bytes to `count` as they arrive.
+    pub(super) async fn read_if_room(
+        &mut self,
+        downstream: &mut Downstream,
+        size: usize,
+        deadlines: &Deadlines,
+        count: &mut u64,
+    ) -> Result<Option<Bytes>, Fault> {
+        if announced(downstream).is_none_or(|length| length <= size) {
+            self.read(downstream, size, Claiming::IfRoom, deadlines, count).await?;
+        }
+        Ok(self.whole().cloned())
     }
 
     /// Returns what was read before there was an endpoint as one block, which replaces the others. Fails if it was not kept.
@@ -171,8 +189,12 @@ impl KeptBody {
                 break Content::Buffered;
             }
             if length > claimed.max(UNCOUNTED) {
-                claimed = self.await_room(claiming, length, most, downstream, deadlines).await?;
-                if let Claiming::AtOnce = claiming {
+                let Some(size) = self.await_room(claiming, length, most, downstream, deadlines).await? else {
+                    body.push(&chunk);
+                    break Content::Buffered;
+                };
+                claimed = size;
+                if let Claiming::AtOnce | Claiming::IfRoom = claiming {
                     body.keep_together(most);
                 }
                 reported = length;
@@ -192,7 +214,7 @@ impl KeptBody {
     }
 
     /// Waits until the budget has room for a body that has `length` of at `most` bytes, and returns how many are claimed.
-    /// Meanwhile, flow control stops the client.
+    /// Meanwhile, flow control stops the client. Returns `None` if there is no room for a body that need not be read.
     async fn await_room(
         &mut self,
         claiming: Claiming,
@@ -200,12 +222,16 @@ impl KeptBody {
         most: usize,
         downstream: &mut Downstream,
         deadlines: &Deadlines,
-    ) -> Result<usize, Fault> {
-        let (budget, owner, held) =
-            (&self.context.shared.bodies, self.context.owner(self.route), self.required.take());
+    ) -> Result<Option<usize>, Fault> {
+        let (budget, owner) = (&self.context.shared.bodies, self.context.owner(self.route));
+        if let Claiming::IfRoom = claiming {
+            let claim = budget.for_filter(owner, most).now_or_never().flatten();
+            return Ok(claim.map(|claim| deadlines.watch(self.required.insert(claim))).map(|()| most));
+        }
+        let held = self.required.take();
         let room = async {
             match claiming {
-                Claiming::AtOnce => (budget.for_filter(owner, most).await, most),
+                Claiming::AtOnce | Claiming::IfRoom => (budget.for_filter(owner, most).await, most),
                 Claiming::InSteps => {
                     let size = most.min(length + UNCOUNTED.max(length / 8));
                     (budget.for_buffer(owner, held, size, most).await, size)
@@ -221,7 +247,7 @@ impl KeptBody {
         };
         deadlines.pause(Instant::now());
         deadlines.watch(self.required.insert(claim.ok_or(Fault::BufferFull)?));
-        Ok(size)
+        Ok(Some(size))
     }
 
     /// Records that the endpoint has taken all that was read so far, so that only a retry still needs it. A client that pauses
@@ -339,12 +365,13 @@ impl KeptBody {
         }
     }
 
-    /// Returns the body if all of it was read for a filter. It may be replaced by one that is no larger.
+    /// Returns the body if all of it was read before there was an endpoint. It may be replaced by one of about its size.
     pub(super) fn whole(&mut self) -> Option<&mut Bytes> {
-        match &mut self.content {
-            Content::Whole(body) if body.len() == 1 => body.first_mut(),
-            _ => None,
+        let Content::Whole(blocks) = &mut self.content else { return None };
+        if blocks.len() != 1 {
+            *blocks = vec![blocks.concat().into()];
         }
+        blocks.first_mut()
     }
 
     /// Returns whether [`Self::replay`] has anything to return.

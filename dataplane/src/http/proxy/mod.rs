@@ -15,6 +15,7 @@ mod health;
 mod ingresses;
 mod kept_body;
 mod mirror;
+mod models;
 mod not_found;
 mod observe;
 mod received;
@@ -38,12 +39,15 @@ use self::cached::Cached;
 use self::conclude::conclude;
 use self::effects::Live;
 use self::ingresses::redirect;
+#[cfg(any(test, feature = "fuzz"))]
+pub(crate) use self::models::laws as picker_laws;
 pub(super) use self::record::report_unserved;
 use self::record::{OpenRequest, RequestRecord};
 pub(super) use self::tunnel::Tunnel;
 use self::upload::Upload;
 use self::upstream_call::UpstreamCall;
 use super::context::ConnectionContext;
+use crate::backend::{Backend, Steering};
 use crate::codec::deadlines::{Deadlines, Expired, IdleTimeout};
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
@@ -183,11 +187,19 @@ async fn pass<'m>(
         // A step has waited.
         version = latest.get().into();
     }
+    let mut steering: Option<Arc<Steering>> = None;
+    if version.serves_models {
+        drop(version);
+        // Boxed, for the same reason.
+        steering = Some(Box::pin(models::steer(live, passage, &latest)).await?);
+        version = latest.get().into();
+    }
     loop {
-        begin_exchange(live, &destination, passage, mirrors);
+        begin_exchange(live, &destination, passage, &version, mirrors);
         live.record.backend = Some(lineage.clone());
         let fault = if passage.filters.cache().is_some()
             && passage.redirected().is_none()
+            && version.picker.is_none()
             && let Some(matched) = destination.matched
             && let Some(lookup) = cached::prepare(live, passage, &destination, &version)
         {
@@ -199,6 +211,7 @@ async fn pass<'m>(
             }
         } else {
             let mut call = UpstreamCall::new(live.context, live.deadlines, &lineage, &destination, passage);
+            call.steering.clone_from(&steering);
             let ended = call.run(version, latest, live.downstream, live.record).await;
             call.end(ended.as_ref().err(), &mut live.record.upload);
             match ended {
@@ -208,6 +221,10 @@ async fn pass<'m>(
         };
         LocalBackend { version, latest, lineage } = standby_after(fault, &mut destination, live)?;
         mirrors = None;
+        if steering.take_if(|steering| !steering.picked.is_empty()).is_some() {
+            // The standby is no part of the pool that the picker knows.
+            live.record.progress.of_model = None;
+        }
     }
 }
 
@@ -237,6 +254,7 @@ fn begin_exchange(
     live: &mut Live<'_>,
     destination: &Destination<'_>,
     passage: &Passage<'_>,
+    backend: &Backend,
     mirrors: Option<mirror::Copies>,
 ) {
     let Live { downstream, context, deadlines, record, .. } = live;
@@ -250,6 +268,9 @@ fn begin_exchange(
         record.upload.copy_to(bodies);
     }
     deadlines.set_backend_idle(limits, timeouts);
+    if backend.serves_models {
+        deadlines.extend_backend_idle(backend.idle_timeout(limits.backend_idle));
+    }
     if destination.protocol == AppProtocol::H2c && is_call {
         deadlines.set_idle(Instant::now(), IdleTimeout::of_grpc_call(limits, timeouts).replaced_by(idle));
         // Any client can claim to make a call. Only the kind of the route says that the backend reads messages.

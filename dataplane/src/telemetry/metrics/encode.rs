@@ -101,6 +101,7 @@ impl Metrics {
         let (mut out, total) = (Exposition::new(format), self.collect());
         total.tally.encode_requests(&mut out);
         total.tally.encode_backends(&mut out);
+        total.tally.encode_models(&mut out);
         total.tally.encode_connections(&mut out);
         total.tally.encode_refusals(&mut out);
         total.tally.encode_limits(&mut out);

@@ -15,6 +15,7 @@ mod histogram;
 mod ingress;
 mod layer4;
 mod limits;
+mod models;
 mod protobuf;
 mod providers;
 mod responses;
@@ -147,6 +148,8 @@ struct BackendSeries {
     /// Active health checks, and those of them that failed.
     checks: u64,
     failed_checks: u64,
+    /// `None` unless the backend serves models.
+    models: Option<Box<models::ModelSeries>>,
 }
 
 /// The limit on series, unless the configuration has another.
@@ -359,6 +362,9 @@ impl BackendSeries {
         self.first_byte.add(&other.first_byte);
         self.retries += other.retries;
         self.ejections += other.ejections;
+        if let Some(more) = &other.models {
+            self.models.get_or_insert_default().add(more);
+        }
         self.checks += other.checks;
         self.failed_checks += other.failed_checks;
     }

@@ -1,4 +1,4 @@
-//! Chooses an endpoint as the BackendPolicy of a backend says: in turn, by load or by a hash, with slow start and a floor.
+//! Chooses an endpoint as the BackendPolicy of a backend says: in turn, by load, by a hash or by the prompt, with slow start and a floor.
 //!
 //! A backend whose policies set none of this has no [`Selection`], and takes the shorter way of [`super::balance`].
 
@@ -21,8 +21,9 @@ use self::ring::Ring;
 use self::slow_start::SlowStart;
 use super::balance::{draw_best_by, draw_two};
 use super::preference::is_working;
+use super::prefix::{Prefix, Prompt};
 use crate::backend::Backend;
-use crate::backend::endpoints::{Drawbacks, Endpoint, find, milliseconds};
+use crate::backend::endpoints::{Drawbacks, Endpoint, InFlight, find, milliseconds};
 
 /// How the endpoints of one backend are chosen.
 #[derive(Debug)]
@@ -40,6 +41,8 @@ pub(in crate::backend) struct Selection {
 enum Method {
     LeastRequest,
     RoundRobin,
+    /// See [`Backend::prefix`].
+    Prefix,
     Hash {
         attributes: Box<[RequestAttribute]>,
         /// One for the IP family in use, and one for the other family.
@@ -79,7 +82,7 @@ impl Backend {
     pub(crate) fn hashed_attributes(&self) -> Option<&[RequestAttribute]> {
         match &self.selection.as_ref()?.method {
             Method::Hash { attributes, .. } => Some(attributes),
-            Method::LeastRequest | Method::RoundRobin => None,
+            Method::LeastRequest | Method::RoundRobin | Method::Prefix => None,
         }
     }
 
@@ -100,6 +103,30 @@ impl Backend {
         Some(walk.find(|endpoint| choice.drawbacks(endpoint) == Drawbacks::NONE)?.address)
     }
 
+    /// Chooses an endpoint for a request with this prompt, as [`Self::choose`] does for others.
+    pub(in crate::backend) fn choose_for_prompt(
+        &self,
+        prompt: &Prompt,
+        failed: &[SocketAddr],
+    ) -> Option<InFlight> {
+        match &self.selection {
+            Some(it) => it.choose_in(&it.turn, self, failed, None, Some(prompt)).cloned().map(InFlight::new),
+            None => self.choose(failed),
+        }
+    }
+
+    /// Does the same among some of its endpoints; `None` if there are none, or it has another algorithm than `Prefix`.
+    pub(in crate::backend) fn choose_by_prompt_among(
+        &self,
+        group: &[Arc<Endpoint>],
+        prompt: Option<&Prompt>,
+        failed: &[SocketAddr],
+    ) -> Option<Arc<Endpoint>> {
+        let (selection, is_below_floor) = (self.selection.as_deref()?, self.is_below_floor());
+        let choice = Choice { selection, turn: &selection.turn, backend: self, failed, is_below_floor };
+        choice.by_prompt(group, self.prefix.as_ref()?, prompt).cloned()
+    }
+
     /// Returns whether so few endpoints are healthy that all of them get traffic.
     pub(in crate::backend) fn is_below_floor(&self) -> bool {
         self.selection.as_ref().and_then(|it| it.floor.as_ref()).is_some_and(|floor| floor.is_below(self))
@@ -113,6 +140,7 @@ impl Selection {
         let method = match balancing.map(|it| &it.algorithm) {
             None | Some(Algorithm::LeastRequest) => Method::LeastRequest,
             Some(Algorithm::RoundRobin) => Method::RoundRobin,
+            Some(Algorithm::Prefix) => Method::Prefix,
             Some(Algorithm::ConsistentHash(attributes)) => {
                 let old: &[Arc<Ring>] = match before.selection.as_ref().map(|it| &it.method) {
                     Some(Method::Hash { rings, .. }) => rings,
@@ -139,7 +167,7 @@ impl Selection {
         failed: &'a [SocketAddr],
         hash: Option<KeyHash>,
     ) -> Option<&'a Arc<Endpoint>> {
-        self.choose_in(&self.turn, backend, failed, hash)
+        self.choose_in(&self.turn, backend, failed, hash, None)
     }
 
     /// Chooses an endpoint for the copy of a request. Copies take their own turns: if a rule mirrors to its own backend, they
@@ -148,7 +176,7 @@ impl Selection {
         &'a self,
         backend: &'a Backend,
     ) -> Option<&'a Arc<Endpoint>> {
-        self.choose_in(&self.turn_of_copies, backend, &[], None)
+        self.choose_in(&self.turn_of_copies, backend, &[], None, None)
     }
 
     fn choose_in<'a>(
@@ -157,6 +185,7 @@ impl Selection {
         backend: &'a Backend,
         failed: &'a [SocketAddr],
         hash: Option<KeyHash>,
+        prompt: Option<&Prompt>,
     ) -> Option<&'a Arc<Endpoint>> {
         let choice =
             Choice { selection: self, turn, backend, failed, is_below_floor: backend.is_below_floor() };
@@ -165,6 +194,11 @@ impl Selection {
             // Zones are ignored, so that the data planes of all zones agree.
             let on_ring = |family: usize| choice.on_ring(&rings[family], hash);
             return preference.map_or_else(|| on_ring(0), |it| it.choose_family(failed, on_ring));
+        }
+        if let Some(prefix) = backend.prefix.as_ref().filter(|_| !choice.is_below_floor) {
+            // Zones are ignored here too: a cache in another zone saves more than the way there costs.
+            let by_prompt = |family: usize| choice.by_prompt(backend.peer_groups()[family], prefix, prompt);
+            return preference.map_or_else(|| by_prompt(0), |it| it.choose_family(failed, by_prompt));
         }
         let Some(preference) = preference else { return choice.among(backend.endpoints()) };
         let zone = preference.zone(failed);
@@ -191,6 +225,25 @@ impl<'a> Choice<'a> {
             candidates.find(|it| self.passes_slow_start(it)).unwrap_or(drawn)
         });
         Some(self.backend.choose_of_two(group, drawn, self.failed))
+    }
+
+    /// Chooses among those of a group that have the least drawbacks, unless the trial of another one begins now.
+    fn by_prompt(
+        &self,
+        group: &'a [Arc<Endpoint>],
+        prefix: &Prefix,
+        prompt: Option<&Prompt>,
+    ) -> Option<&'a Arc<Endpoint>> {
+        if let Some(on_trial) = group.iter().find(|it| it.health.is_ejected() && self.accepts(it)) {
+            return Some(on_trial);
+        }
+        let rated =
+            Vec::from_iter(group.iter().map(|it| (it, (self.drawbacks(it), !self.passes_slow_start(it)))));
+        let least = rated.iter().map(|(_, rating)| rating).min()?;
+        prefix.choose(
+            rated.iter().filter(|(_, rating)| rating == least).map(|(endpoint, _)| *endpoint),
+            &prompt.cloned().unwrap_or_default(),
+        )
     }
 
     /// Chooses the next endpoint that can take the request. One that cannot uses up its turn, so that all others share its load.

@@ -90,7 +90,7 @@ impl Exchange {
             limits.push(LimitCounts { limit, level_keys, levels, ..LimitCounts::default() });
             self.levels.extend((!keys.is_empty()).then_some((limit, keys)));
         }
-        Ok(Message { limits })
+        Ok(Message { limits, traffic: None })
     }
 
     /// Counts what another replica has told. Limits that this replica does not share are skipped.

@@ -130,6 +130,48 @@ impl Upload {
         Ok(body)
     }
 
+    /// Does what [`Self::read_ahead`] does, but claims memory only as the body arrives, for a `limit` far above the usual size. A body
+    /// that exceeds it can still be streamed.
+    pub(in crate::http::proxy) async fn read_whole(
+        &mut self,
+        downstream: &mut Downstream,
+        limit: usize,
+        deadlines: &Deadlines,
+    ) -> Result<Bytes, Fault> {
+        if matches!(self.framing(downstream), Framing::Length(length) if length > limit as u64) {
+            return Err(Fault::BodyTooLarge);
+        }
+        let body = self.read_prefix(downstream, self.within_limit(limit), deadlines).await?;
+        if self.is_read { Ok(body) } else { Err(Fault::BodyTooLarge) }
+    }
+
+    /// Reads and returns the whole body if it has at most `size` bytes, and the budget has room for it now. Any other is streamed.
+    pub(in crate::http::proxy) async fn read_if_room(
+        &mut self,
+        downstream: &mut Downstream,
+        size: usize,
+        deadlines: &Deadlines,
+    ) -> Result<Option<Bytes>, Fault> {
+        let size = self.within_limit(size);
+        let Some(kept) = &mut self.kept else { return Ok(None) };
+        if self.is_read {
+            return Ok(kept.whole().cloned());
+        }
+        deadlines.set_awaits_sender(true);
+        let body = kept.read_if_room(downstream, size, deadlines, &mut self.bytes).await?;
+        deadlines.set_awaits_sender(false);
+        self.is_read = body.is_some();
+        self.check_limit(downstream).map(|()| body)
+    }
+
+    /// Gives endpoints and mirrors another body in place of one that was read ahead.
+    pub(in crate::http::proxy) fn replace(&mut self, body: Bytes, downstream: &mut Downstream) {
+        if let Some(kept) = self.body_read_ahead() {
+            downstream.set_length(body.len() as u64);
+            *kept = body;
+        }
+    }
+
     /// Returns all of the body if it was read ahead. Endpoints and mirrors get what the caller leaves there.
     pub(in crate::http::proxy) fn body_read_ahead(&mut self) -> Option<&mut Bytes> {
         self.kept.as_mut()?.whole()

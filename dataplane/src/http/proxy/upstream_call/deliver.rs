@@ -27,6 +27,9 @@ impl UpstreamCall<'_> {
         record: &mut RequestRecord,
     ) -> Result<Option<LocalReply>, Fault> {
         let options = self.options_for(endpoint);
+        if let Some(response) = &mut record.progress.of_model {
+            Box::pin(response.report_head(&mut upstream, endpoint)).await;
+        }
         if let Some(page) = error_page::for_response(&upstream, options.filters, record) {
             let is_limited = self.admission.as_ref().is_some_and(|admission| admission.is_limited);
             // Boxed: few requests need these, and their futures would enlarge that of every request.

@@ -6,6 +6,7 @@ mod deliver;
 mod waits;
 
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::time::Duration;
 
 use postern_config::{AppProtocol, Retry};
@@ -21,6 +22,7 @@ use super::{cached, ingresses, observe};
 use crate::backend::persistence::Session;
 use crate::backend::{
     Admission, Backend, Caller, InFlight, KeyHash, Latest, Lineage, LoginRequest, Outcome, Purpose, Resends,
+    Steering,
 };
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::{Awaited, Downstream};
@@ -58,6 +60,8 @@ pub(super) struct UpstreamCall<'a> {
     session: Option<&'a Session>,
     /// The hash that decides the endpoint, unless a session or a login does.
     hash: Option<KeyHash>,
+    /// What decides the endpoint, if the backend serves models.
+    pub(super) steering: Option<Arc<Steering>>,
     /// Whether `X-Accel-Redirect` is followed.
     follows_redirects: bool,
     pub(super) options: ResponseOptions<'a>,
@@ -96,6 +100,7 @@ impl<'c> UpstreamCall<'c> {
             retry: destination.rule.retry.as_ref().or_else(|| filters.traffic.as_ref()?.retry()),
             session: destination.session.as_deref(),
             hash: destination.hash,
+            steering: None,
             follows_redirects: ingresses::replaces_nginx(&context.shared.settings, destination.matched),
             options: ResponseOptions {
                 filters,
@@ -121,6 +126,7 @@ impl<'c> UpstreamCall<'c> {
         let mut retries = Retries::new(self.retry, backend.retry_budget.clone());
         let mut resends = Resends::new(&backend);
         resends.connects.hash = self.hash;
+        resends.connects.steering.clone_from(&self.steering);
         if let Downstream::Detached(fetch) = downstream {
             resends.connects.failed.clone_from(&fetch.avoided);
         }
@@ -145,6 +151,9 @@ impl<'c> UpstreamCall<'c> {
                 return Err(Fault::NoEndpoint);
             }
             record.endpoint = Some(endpoint.address);
+            if let Some(steering) = &self.steering {
+                steering.record(&backend, endpoint.address, &self.context.shared.metrics);
+            }
             if let Downstream::Detached(fetch) = downstream {
                 fetch.announce(Some(Awaited {
                     endpoint: endpoint.address,

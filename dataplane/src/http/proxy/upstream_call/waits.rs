@@ -42,6 +42,9 @@ impl UpstreamCall<'_> {
         if admission.as_deref().is_some_and(Admission::has_waited) && downstream.is_abandoned() {
             return Err(Fault::ClientGone);
         }
+        if self.steering.is_some() {
+            self.context.shared.metrics.queued(&backend.name, began.elapsed());
+        }
         self.deadlines.record_activity();
         self.admission = admission;
         Ok((backend.into(), endpoint, self.deadlines.has_less_left_than_since(began)))
