@@ -1,0 +1,3 @@
+module postern.dev/benches/models/load
+
+go 1.27.0
