@@ -2,7 +2,7 @@
 
 # `loop` is last, since its edits make cargo compile our crates again.
 steps=(tools programs latency edits tenants overload page-times replay-times proofs class-proof ingress-scale timed-tests
-  microbenchmarks proxies large-fleet class-edits rivals loop)
+  microbenchmarks proxies large-fleet class-edits models rivals loop)
 
 # Times changes of routes, and new Gateways.
 latency() { time_changes; }
@@ -83,6 +83,13 @@ proxies() (
   charts/release/compile "$host" "$released/$host"
   dataplane/benches/compare/run --postern "$released/$host/postern" --dataplane "$released/$host/postern-dataplane" \
     --together
+)
+
+# Compares the balancing of simulated model servers with that of Envoy and llm-d's picker.
+models() (
+  source charts/release/common.sh
+  charts/release/compile "$host" "$released/$host"
+  POSTERN_NODE=ci-models POSTERN_PROGRAMS=$released/$host dataplane/benches/models/run
 )
 
 # Runs the load tests at their published sizes with Postern, Envoy Gateway and Traefik. It takes hours, and resumes.

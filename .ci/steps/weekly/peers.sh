@@ -1,7 +1,7 @@
 # Postern with other people's servers, libraries and test suites, without a cluster.
-steps=(autobahn acme firewall cache-suite replay ingress-nginx health rate-limits tokens)
-covers=(dataplane/tests/{autobahn,cache,firewall,interop,rate-limits,tokens} '*/acme/*' '*/replay/*' '*/ingress_nginx/*'
-  dataplane/src/{backend/endpoints/health,cache,guards/limits,guards/provider,http/proxy/tunnel} e2e/tools.txt)
+steps=(autobahn acme firewall cache-suite replay ingress-nginx health rate-limits tokens model-clients)
+covers=(dataplane/tests/{autobahn,cache,firewall,interop,model-clients,rate-limits,tokens} '*/acme/*' '*/replay/*' '*/ingress_nginx/*'
+  dataplane/src/{backend/endpoints/health,cache,guards/limits,guards/provider,http/proxy/models,http/proxy/tunnel} e2e/tools.txt)
 reads_no_markdown+=(autobahn cache-suite health rate-limits tokens)
 
 # Runs Autobahn's WebSocket cases directly and through `postern serve`. The suite needs Python 2.7, which comes from conda-forge.
@@ -59,4 +59,10 @@ tokens() (
   linted cargo t --locked --lib -- --ignored examples_of_rfc
   programs
   dataplane/tests/tokens/run "$POSTERN_PROGRAMS/postern"
+)
+
+# Sends requests of OpenAI's and Anthropic's client libraries through the manifests of the guide for model servers.
+model-clients() (
+  programs
+  dataplane/tests/model-clients/run "$POSTERN_PROGRAMS/postern"
 )

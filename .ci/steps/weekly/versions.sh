@@ -1,7 +1,7 @@
 # Other versions of Kubernetes and of the Gateway API, and upstream's own validation of its kinds.
-steps=("${featured[@]}" standard+oldest bundles newest)
+steps=("${featured[@]}" standard+oldest bundles inference newest)
 covers=(charts/postern/templates conformance crds e2e/{go.mod,kubernetes,node,src/bundles} '*/manifest/schema/*'
-  '*/tests/oracle/*')
+  '*/tests/oracle/*' dataplane/src/http/proxy/models)
 
 # Runs upstream's conformance suite on the standard channel. It waits most of the time, so two processors are enough for the short
 # suites of `oldest` beside it.
@@ -11,6 +11,12 @@ standard() { on_node standard conforms standard; }
 oldest() {
   CRDS=standard POSTERN_KUBERNETES=1.30.3 on_node oldest e2e/run channel skew explain 'policies validation' 'bundles --without TLSRoute'
   echo "on Kubernetes 1.30: TLSRoute, the experimental channel and ClusterTrustBundles, which need a newer one" >>"$unchecked"
+}
+
+# Runs the conformance suite of the Inference Extension, and takes its picker away under load. The flag keeps the published report.
+inference() {
+  on_node inference conformance/inference/run --debug=false
+  on_node inference conformance/inference/outage
 }
 
 # Serves routes of all five kinds with older bundles of the Gateway API. v1.4 is the newest of which Kubernetes 1.30 takes every CRD.

@@ -139,3 +139,23 @@ gateways:
     - title: "Memory overload step (1: no keep-alive, 2: requests refused, 3: connections refused)"
       queries:
         "{{gateway}}": max by (gateway) (postern_overload_step{gateway=~"$gateway"})
+    - title: "Model servers: time to the first byte (p90)"
+      unit: s
+      queries:
+        "{{backend}}": >-
+          histogram_quantile(0.9, sum by (backend, le) (rate(postern_model_first_byte_seconds_bucket{gateway=~"$gateway"}[$__rate_interval])))
+    - title: "Model servers: time in the queue (p90)"
+      unit: s
+      queries:
+        "{{backend}}": >-
+          histogram_quantile(0.9, sum by (backend, le) (rate(postern_model_queue_seconds_bucket{gateway=~"$gateway"}[$__rate_interval])))
+    - title: "Model servers: matched prefixes"
+      unit: percentunit
+      queries:
+        "{{backend}}": >-
+          sum by (backend) (rate(postern_model_matched_bytes_total{gateway=~"$gateway"}[$__rate_interval]))
+          / sum by (backend) (rate(postern_model_prompt_bytes_total{gateway=~"$gateway"}[$__rate_interval]))
+    - title: "Model servers: failures of pickers"
+      unit: reqps
+      queries:
+        "{{backend}}": sum by (backend) (rate(postern_picker_failures_total{gateway=~"$gateway"}[$__rate_interval]))

@@ -86,6 +86,20 @@ spec:
     - name: cached
       matches: [{ path: { value: /cached } }]
       backendRefs: [{ name: echo, port: 8080 }]
+    - matches: [{ path: { value: /models } }]
+      backendRefs: [{ name: models, port: 3000 }]
+---
+apiVersion: v1
+kind: Service
+metadata: { name: models }
+spec: { selector: { app: echo }, ports: [{ port: 3000 }] }
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
+metadata: { name: models }
+spec:
+  targetRefs: [{ group: "", kind: Service, name: models }]
+  loadBalancing: { algorithm: Prefix }
 ---
 apiVersion: postern.dev/v1alpha1
 kind: TrafficPolicy

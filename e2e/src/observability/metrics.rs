@@ -198,13 +198,14 @@ fn queries() -> Result<Vec<String>, Error> {
     Ok(queries.map(|it| it.replace("$__rate_interval", "1m").replace("$gateway", ".*")).collect())
 }
 
-/// Sends what the panels tell apart: a retried request, one without a backend, a cached one, one over a forwarded connection, a
-/// malformed one, and a datagram without a route.
+/// Sends what the panels tell apart: a retried request, one without a backend, a cached one, one to a model server, one over
+/// a forwarded connection, a malformed one, and a datagram without a route.
 async fn send_all(gateways: &Gateways) -> Result<(), Error> {
     let ip = gateways.web.ip();
     get(gateways.front, HOST, &retried_path(), &[]).await?;
     get(gateways.web, HOST, "/gone", &[]).await?;
     get(gateways.web, HOST, "/cached", &[]).await?;
+    get(gateways.web, HOST, "/models", &[]).await?;
     get(SocketAddr::new(ip, TCP_PORT), HOST, "/", &[]).await?;
     get(gateways.web, HOST, "/", &[("not a name", "")]).await?;
     UdpSocket::bind("0.0.0.0:0").await?.send_to(b"?", (ip, UDP_PORT)).await?;

@@ -71,7 +71,8 @@ fn cell(Profile { core, extended }: &Profile) -> String {
 /// Returns the results in our own reports for a channel, and the extended features that they leave out. Each profile is that of the
 /// newest report which has it.
 fn own(channel: &str) -> (Results, BTreeSet<String>) {
-    let reports = files("conformance/reports", "yaml").into_iter().map(|path| {
+    let reports = files("conformance/reports", "yaml").into_iter();
+    let reports = reports.filter(|path| !path.starts_with("conformance/reports/inference")).map(|path| {
         let text = fs::read_to_string(Path::new(ROOT).join(&path)).expect("a report is UTF-8");
         let report: Value = serde_saphyr::from_str(&text).expect("a report is YAML");
         (text_of(&report["date"]), path, report)

@@ -66,7 +66,9 @@ fn of_data_plane() -> Metrics {
     let arguments = ["-f", "metrics.yaml", "--all-parameters", "--admin", "127.0.0.1:0"].map(String::from);
     let checked = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let backend = format!("--backend=default/checked=http://{}", checked.local_addr().expect("it is bound"));
-    let arguments = arguments.into_iter().chain(binds).chain([backend]);
+    let closed = TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("a free port");
+    let models = format!("--backend=default/models=http://{closed}");
+    let arguments = arguments.into_iter().chain(binds).chain([backend, models]);
     let mut server = Server::start_in(&Path::new(ROOT).join(FOLDER), arguments);
     let [http, proxied, tcp, tls, udp] =
         ["a-http", "b-proxied", "c-tcp", "d-tls", "e-udp"].map(|name| server.listener(name));
@@ -82,6 +84,7 @@ fn of_data_plane() -> Metrics {
         );
     }
     send(http, "GET / HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n");
+    send(http, "POST /models HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n");
     for address in [http, proxied, tcp, tls] {
         send(address, "no request\r\n\r\n");
     }

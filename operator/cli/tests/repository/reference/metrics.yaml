@@ -30,6 +30,8 @@ spec:
   - backendRefs: [{name: empty, port: 80}]
   - matches: [{path: {value: /checked}}]
     backendRefs: [{name: checked, port: 80}]
+  - matches: [{path: {value: /models}}]
+    backendRefs: [{name: models, port: 80}]
 ---
 apiVersion: v1
 kind: Service
@@ -84,3 +86,16 @@ metadata: {name: cache}
 spec:
   targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: web}]
   cache: {}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: models}
+spec:
+  ports: [{port: 80}]
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
+metadata: {name: models}
+spec:
+  targetRefs: [{group: "", kind: Service, name: models}]
+  loadBalancing: {algorithm: Prefix}
