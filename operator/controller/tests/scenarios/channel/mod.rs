@@ -5,6 +5,7 @@ mod lifetime;
 mod limits;
 mod listener_groups;
 mod log_level;
+mod models;
 mod refreshes;
 mod replicas;
 mod sharing;

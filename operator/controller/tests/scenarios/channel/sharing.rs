@@ -22,7 +22,7 @@ use super::stalls::{let_run, repeat_after_stalls};
 use super::world::{World, free_port, status_of, within};
 
 /// Long enough for counts to arrive. Only a request could tell that they have, and it would use up the limit.
-const WAY: Duration = Duration::from_millis(700);
+pub const WAY: Duration = Duration::from_millis(700);
 
 /// Returns a configuration with a limit of 30 requests a day. Another `name` starts with new counts.
 pub fn limited(name: &str) -> Config {
@@ -47,17 +47,17 @@ pub enum Link {
 }
 
 /// A data plane whose way to the operator can fail.
-struct Replica {
+pub struct Replica {
     plane: Arc<Plane>,
-    port: u16,
+    pub port: u16,
     /// Where it saves its configuration.
     file: PathBuf,
-    link: watch::Sender<Link>,
+    pub link: watch::Sender<Link>,
     _tasks: JoinSet<()>,
 }
 
 impl Replica {
-    async fn start(world: &World, token: &str, link: Link) -> Self {
+    pub async fn start(world: &World, token: &str, link: Link) -> Self {
         Self::start_at(world.address, world.channel(token), link).await
     }
 
@@ -76,7 +76,7 @@ impl Replica {
     }
 
     /// Waits for these numbers: all replicas, those that share, and whether this one is alone.
-    async fn reaches(&self, expected: [u32; 3]) {
+    pub async fn reaches(&self, expected: [u32; 3]) {
         let names = ["replicas", "sharing_replicas", "alone"].into_iter().zip(expected);
         let lines =
             Vec::from_iter(names.map(|(name, value)| format!("\npostern_rate_limit_{name} {value}\n")));
@@ -125,7 +125,7 @@ pub async fn forward(listener: TcpListener, operator: SocketAddr, link: watch::R
     }
 }
 
-async fn three(world: &World) -> [Replica; 3] {
+pub async fn three(world: &World) -> [Replica; 3] {
     let start = |token| Replica::start(world, token, Link::Open);
     let all = [start("shop@a").await, start("shop@b").await, start("shop@c").await];
     all_reach(&all, [3, 3, 0]).await;
