@@ -76,7 +76,9 @@ impl Peers {
             return None;
         }
         let mut traffic = Traffic { sender: self.sender, loads: self.loads(now), ..Traffic::default() };
-        let mut room = PART_SIZE;
+        // Each replica has its part of the rate, and each message is copied for all.
+        let factor = u64::from(present).pow(2);
+        let mut room = PART_SIZE.min(self.allowance.tokens().unsigned_abs().div_ceil(factor) as usize);
         let mut known = lock(&self.placements.known);
         while room > 0
             && let Some(placement) = known.untold.as_mut().and_then(VecDeque::pop_front)
@@ -99,8 +101,7 @@ impl Peers {
             return None;
         }
         self.told = (now, traffic.loads.clone());
-        // Each replica has its part of the rate, and each message is copied for all.
-        self.allowance.spend(traffic.encoded_len().max(LEAST_SIZE) as u64 * u64::from(present).pow(2));
+        self.allowance.spend(traffic.encoded_len().max(LEAST_SIZE) as u64 * factor);
         Some(traffic)
     }
 

@@ -31,9 +31,9 @@ impl Picker {
         Self { backend, authority, fails_open: settings.fails_open, skipped_until: AtomicU64::new(0) }
     }
 
-    /// Returns how long a request waits for its choice.
-    pub(crate) fn timeout(&self) -> Duration {
-        if self.fails_open { OPEN_TIMEOUT } else { CLOSED_TIMEOUT }
+    /// Returns how long a request that has this time `left` waits for its choice. One that can do without keeps half of its time.
+    pub(crate) fn timeout(&self, left: Duration) -> Duration {
+        if self.fails_open { OPEN_TIMEOUT.min(left / 2) } else { CLOSED_TIMEOUT }
     }
 
     /// Returns whether a request asks it. After a timeout, only one request at a time waits for a picker that fails open.

@@ -2,12 +2,13 @@
 
 use http::header::{CONTENT_ENCODING, CONTENT_TYPE};
 use http::{HeaderMap, HeaderName, HeaderValue};
-use postern_config::{CREDENTIAL_HEADERS, ModelRouting};
+use postern_config::ModelRouting;
 
 use super::{Effects, Passage, Pipeline, Step};
 use crate::codec::fault::Fault;
 use crate::codec::forwarding::is_forwarding_header;
 use crate::codec::sanitize::{is_of_proxies, remove_header, set_header};
+use crate::codec::upgrade;
 use crate::state::State;
 
 /// The header that gets the model.
@@ -37,15 +38,21 @@ impl<E: Effects> Pipeline<'_, '_, E> {
         let in_query = Vec::from_iter(in_query.map(|(_, value)| value.into_owned()));
         let mut model = None;
         if is_covered {
+            if upgrade::is_requested(head) {
+                return Err(Fault::NoModel("the model of an upgraded connection cannot be read"));
+            }
             self.effects
                 .limit_body(state.traffic.as_ref().and_then(|it| it.body_limit_of_any_rule(&traffic)));
             model = self.effects.model().await?;
+            if in_query
+                .iter()
+                .any(|other| model.as_ref().is_none_or(|model| model.as_bytes() != other.as_bytes()))
+            {
+                return Err(Fault::NoModel("the query names another model than the request body"));
+            }
         }
         remove_header(self.effects.head_mut(), &MODEL_HEADER);
         let Some(model) = model else { return Ok(()) };
-        if in_query.iter().any(|other| other.as_bytes() != model.as_bytes()) {
-            return Err(Fault::NoModel("the query names another model than the request body"));
-        }
         set_header(self.effects.head_mut(), &MODEL_HEADER, model.clone());
         self.passage.filters.extensions.insert(RoutedModel(model));
         Ok(())
@@ -62,7 +69,6 @@ impl Passage<'_> {
     pub(crate) fn vouches_for(&self, name: &HeaderName) -> bool {
         let guards = self.matched.and_then(|matched| matched.guards.as_deref());
         *name == MODEL_HEADER
-            || CREDENTIAL_HEADERS.contains(&name.as_str())
             || is_forwarding_header(name)
             || is_of_proxies(name)
             || self.filters.identity().is_some_and(|identity| identity.sets(name))

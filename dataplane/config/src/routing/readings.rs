@@ -6,6 +6,7 @@ use percent_encoding::percent_decode_str;
 
 use super::candidate::PathCondition;
 use super::path;
+use crate::ModelRouting;
 
 /// The readings of one normalized path, each with its slashes merged. Does not allocate for ordinary paths.
 pub(super) struct Readings<'r> {
@@ -55,6 +56,22 @@ impl<'r> Readings<'r> {
                             && bytewise(path).is_some_and(|bytes| holds(&bytes, Decoding::Everything))
                 })
         })
+    }
+}
+
+impl ModelRouting {
+    /// Returns whether the body of a request for this normalized path has to name a model: whether a backend could read the path as
+    /// one below the prefixes, in any case.
+    pub fn covers(&self, path: &str) -> bool {
+        let is_below = |path: &str, prefix: &str| {
+            let parts = path.split_at_checked(prefix.len());
+            parts.is_some_and(|(start, rest)| {
+                start.eq_ignore_ascii_case(prefix) && (rest.is_empty() || rest.starts_with('/'))
+            })
+        };
+        let readings = Readings::new(path);
+        readings.is_anywhere
+            || readings.any(|path, _| self.paths.iter().any(|it| is_below(path, it.trim_end_matches('/'))))
     }
 }
 

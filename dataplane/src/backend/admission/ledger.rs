@@ -217,12 +217,11 @@ impl Ledger {
 
     /// Returns since when the first requests wait that would take any room that another replica leaves, at most so many.
     pub(super) fn waiting(&self, most: usize) -> Vec<Instant> {
-        let takes_any = |Waiter { demand, .. }: &&Waiter| {
-            self.shared_limit(demand).is_some()
-                && demand.fixed_address().is_none()
-                && self.limits.connections.is_none()
-        };
-        self.queue.waiters.values().take(most).filter(takes_any).map(|waiter| waiter.since).collect()
+        let waiters = self.queue.waiters.values().take(most);
+        waiters
+            .filter(|waiter| self.shared_limit(&waiter.demand).is_some())
+            .map(|waiter| waiter.since)
+            .collect()
     }
 
     /// Returns whether the caller has to start the task that calls [`Self::sweep`].

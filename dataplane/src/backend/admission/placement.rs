@@ -79,10 +79,16 @@ impl Ledger {
         demand.backend.choose_by_prompt_among(&open, demand.prompt.as_ref(), &demand.failed)
     }
 
-    /// Returns the limit on the requests at each endpoint, if it counts those of all replicas.
+    /// Returns the limit on the requests at each endpoint, if it counts those of all replicas for this request.
+    ///
+    /// Other replicas leave room only for a request that can take any. One that is bound to an endpoint, or may lack a connection,
+    /// would starve behind their queues.
     pub(super) fn shared_limit(&self, demand: &Demand) -> Option<u32> {
-        let is_shared = self.limits.is_per_endpoint && demand.is_request() && demand.backend.prefix.is_some();
-        self.limits.requests.filter(|_| is_shared)
+        let takes_any =
+            demand.is_request() && demand.fixed_address().is_none() && self.limits.connections.is_none();
+        self.limits
+            .requests
+            .filter(|_| self.limits.is_per_endpoint && takes_any && demand.backend.prefix.is_some())
     }
 
     fn requests_of_gateway(&self, endpoint: &Endpoint) -> u32 {

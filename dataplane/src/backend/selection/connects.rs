@@ -57,7 +57,7 @@ impl Connects {
     #[inline]
     pub(crate) fn choose(&self, backend: &Backend, held: Option<SocketAddr>) -> Option<(InFlight, bool)> {
         if let Some(steering) = &self.steering {
-            return steering.choose(backend, held, &self.failed);
+            return steering.choose(backend, held, self.hash, &self.failed);
         }
         match held.and_then(|address| backend.take(address)) {
             Some(kept) => Some((kept, true)),

@@ -2,6 +2,7 @@
 
 use std::net::SocketAddr;
 
+use super::algorithm::KeyHash;
 use super::prefix::{Prefix, Prompt};
 use crate::backend::Backend;
 use crate::backend::endpoints::InFlight;
@@ -26,12 +27,13 @@ impl Steering {
         &self,
         backend: &Backend,
         held: Option<SocketAddr>,
+        hash: Option<KeyHash>,
         failed: &[SocketAddr],
     ) -> Option<(InFlight, bool)> {
         let untried = self.picked.iter().copied().filter(|address| !failed.contains(address));
         let wanted = untried.chain(held.filter(|_| self.picked.is_empty())).find_map(|it| backend.take(it));
         if wanted.is_some() || !self.is_binding {
-            let by_prompt = || Some((backend.choose_for_prompt(&self.prompt, failed)?, false));
+            let by_prompt = || Some((backend.choose_for_prompt(&self.prompt, hash, failed)?, false));
             return wanted.map(|endpoint| (endpoint, true)).or_else(by_prompt);
         }
         let listed = self.picked.iter().filter_map(|address| backend.find(*address));

@@ -2,11 +2,12 @@
 
 use std::num::NonZeroU64;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use http::{HeaderValue, header};
 use postern_config::routing::Candidate;
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 
 use super::record::RequestRecord;
 use super::traffic;
@@ -38,6 +39,10 @@ pub(super) struct Live<'a> {
     pub(super) record: &'a mut RequestRecord,
     pub(super) began: Instant,
 }
+
+/// How long a body may take to name its model. Its guards are those of the configuration at its beginning, so a slow upload must not
+/// outlast a revoked key for long.
+const MODEL_TIMEOUT: Duration = Duration::from_secs(120);
 
 impl Effects for Live<'_> {
     #[inline]
@@ -167,7 +172,8 @@ impl Effects for Live<'_> {
             return Ok(None);
         }
         check_json(&self.head().headers)?;
-        let body = self.record.upload.read_whole(self.downstream, MAX_MODEL_BODY, self.deadlines).await?;
+        let reading = self.record.upload.read_whole(self.downstream, MAX_MODEL_BODY, self.deadlines);
+        let body = timeout(MODEL_TIMEOUT, reading).await.map_err(|_| Fault::ClientTooSlow)??;
         if body.is_empty() {
             return Ok(None);
         }

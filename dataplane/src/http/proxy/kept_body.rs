@@ -20,7 +20,7 @@ use crate::net::{Blocks, Claim, Party, STALL, Step, UNCOUNTED};
 pub(super) struct KeptBody {
     context: Arc<ConnectionContext>,
     /// The route whose part of the budget it uses.
-    pub(super) route: Party,
+    route: Party,
     content: Content,
     /// The blocks that the current attempt has yet to send, the last one first.
     unsent: Vec<Bytes>,
@@ -52,7 +52,7 @@ enum Claiming {
     AtOnce,
     /// As it arrives.
     InSteps,
-    /// All that it can need, if there is room at once. Otherwise the rest is not read.
+    /// As it arrives, while there is room without a wait. Then the rest is not read.
     IfRoom,
 }
 
@@ -66,6 +66,15 @@ impl KeptBody {
     pub(super) fn new(context: &Arc<ConnectionContext>) -> Self {
         let (context, content) = (Arc::clone(context), Content::Beginning(Vec::new()));
         Self { context, route: Party::default(), content, unsent: Vec::new(), required: None, optional: None }
+    }
+
+    /// Names the route whose part of the budget it uses, also for what was read before the route was known.
+    #[inline]
+    pub(super) fn set_route(&mut self, route: Party) {
+        self.route = route;
+        if let Some(claim) = &self.required {
+            claim.move_to(route);
+        }
     }
 
     /// Reads and keeps the whole body, and adds its bytes to `count` as they arrive. Fails if it has more than `limit` bytes, or
@@ -189,12 +198,20 @@ impl KeptBody {
                 break Content::Buffered;
             }
             if length > claimed.max(UNCOUNTED) {
-                let Some(size) = self.await_room(claiming, length, most, downstream, deadlines).await? else {
-                    body.push(&chunk);
-                    break Content::Buffered;
+                let size = match claiming {
+                    Claiming::AtOnce => most,
+                    Claiming::InSteps | Claiming::IfRoom => most.min(length + UNCOUNTED.max(length / 8)),
                 };
+                match claiming {
+                    Claiming::IfRoom if self.try_room(size - claimed, most, deadlines) => {}
+                    Claiming::IfRoom => {
+                        body.push(&chunk);
+                        break Content::Buffered;
+                    }
+                    _ => self.await_room(claiming, size, most, downstream, deadlines).await?,
+                }
                 claimed = size;
-                if let Claiming::AtOnce | Claiming::IfRoom = claiming {
+                if let Claiming::AtOnce = claiming {
                     body.keep_together(most);
                 }
                 reported = length;
@@ -213,41 +230,45 @@ impl KeptBody {
         Ok(())
     }
 
-    /// Waits until the budget has room for a body that has `length` of at `most` bytes, and returns how many are claimed.
-    /// Meanwhile, flow control stops the client. Returns `None` if there is no room for a body that need not be read.
+    /// Claims `more` bytes for a body of at `most` so many, if that takes no wait. Returns whether it has.
+    fn try_room(&mut self, more: usize, most: usize, deadlines: &Deadlines) -> bool {
+        if let Some(claim) = &self.required {
+            claim.record_progress();
+            return claim.try_grow(more);
+        }
+        let claiming =
+            self.context.shared.bodies.for_buffer(self.context.owner(self.route), None, more, most);
+        self.required = claiming.now_or_never().flatten();
+        self.required.as_ref().inspect(|claim| deadlines.watch(claim)).is_some()
+    }
+
+    /// Waits until the budget has room for `size` bytes of a body of at `most` so many. Meanwhile, flow control stops the client.
     async fn await_room(
         &mut self,
         claiming: Claiming,
-        length: usize,
+        size: usize,
         most: usize,
         downstream: &mut Downstream,
         deadlines: &Deadlines,
-    ) -> Result<Option<usize>, Fault> {
-        let (budget, owner) = (&self.context.shared.bodies, self.context.owner(self.route));
-        if let Claiming::IfRoom = claiming {
-            let claim = budget.for_filter(owner, most).now_or_never().flatten();
-            return Ok(claim.map(|claim| deadlines.watch(self.required.insert(claim))).map(|()| most));
-        }
-        let held = self.required.take();
+    ) -> Result<(), Fault> {
+        let (budget, owner, held) =
+            (&self.context.shared.bodies, self.context.owner(self.route), self.required.take());
         let room = async {
             match claiming {
-                Claiming::AtOnce | Claiming::IfRoom => (budget.for_filter(owner, most).await, most),
-                Claiming::InSteps => {
-                    let size = most.min(length + UNCOUNTED.max(length / 8));
-                    (budget.for_buffer(owner, held, size, most).await, size)
-                }
+                Claiming::AtOnce => budget.for_filter(owner, size).await,
+                Claiming::InSteps | Claiming::IfRoom => budget.for_buffer(owner, held, size, most).await,
             }
         };
         // The client is not idle: it is the gateway that does not read.
         deadlines.pause(Instant::now() + budget.longest_wait());
-        let (claim, size) = tokio::select! {
+        let claim = tokio::select! {
             biased;
             room = room => room,
             () = downstream.abandoned() => return Err(Fault::ClientGone),
         };
         deadlines.pause(Instant::now());
         deadlines.watch(self.required.insert(claim.ok_or(Fault::BufferFull)?));
-        Ok(Some(size))
+        Ok(())
     }
 
     /// Records that the endpoint has taken all that was read so far, so that only a retry still needs it. A client that pauses

@@ -268,6 +268,11 @@ impl Claim {
         lock(&self.share).grow(self.id, bytes, Instant::now())
     }
 
+    /// Counts the claim for a route, which was not known when its body was read.
+    pub(crate) fn move_to(&self, route: Party) {
+        lock(&self.share).move_to(self.id, route);
+    }
+
     /// Adds bytes to the claim if there is room that other clients can spare. Returns whether there is.
     pub(crate) fn try_grow(&self, bytes: usize) -> bool {
         lock(&self.share).try_grow(self.id, bytes)

@@ -255,6 +255,15 @@ impl Share {
         self.admit();
     }
 
+    /// See [`super::Claim::move_to`].
+    pub(super) fn move_to(&mut self, id: u64, route: Party) {
+        let Some(entry) = self.granted.get_mut(&id) else { return };
+        let (before, size) = (entry.owner, entry.size);
+        entry.owner.route = route;
+        self.subtract(before, size);
+        self.add(Owner { route, ..before }, size);
+    }
+
     pub(super) fn set_progress(&mut self, id: u64, progress: Option<Instant>) {
         if let Some(entry) = self.granted.get_mut(&id) {
             entry.progress = progress;

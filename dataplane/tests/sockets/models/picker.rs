@@ -159,6 +159,11 @@ fn first_listed_endpoint_of_the_pool_that_accepts_serves_and_the_picker_is_told(
     let served =
         format!("{DESTINATION}-served\": Value {{ kind: Some(StringValue(\"{}\"))", chosen.address());
     assert!(picker.seen().contains(&served) && !picker.seen().contains("forged"));
+    assert_eq!(
+        picker.seen().matches(&format!("{DESTINATION}-subset")).count(),
+        3,
+        "two heads, and the end of a body"
+    );
 }
 
 #[test]
@@ -171,13 +176,14 @@ fn picker_changes_headers_but_neither_framing_nor_identity_and_sees_no_credentia
         ("host", "other"),
         (":path", "/other"),
         ("authorization", "other"),
+        ("x-api-key", "other"),
         ("x_forwarded_for", "other"),
         ("x-gateway-model-name", "other"),
     ];
     let picker = Picker::naming(server.address().to_string(), changes);
     let gateway = Gateway::with(|_| (), picked([server.address()], picker.address, false));
-    let headers =
-        "Authorization: secret\r\nX-Api-Key: secret\r\nX-Unwanted: 1\r\nX-Prefiller-Host-Port: forged\r\n";
+    let headers = "Authorization: secret\r\nX-Api-Key: secret\r\nX-Unwanted: 1\r\nX-Prefiller-Host-Port: forged\r\n\
+                   X-Prefiller-Host-Port: 10.0.0.1:8000\r\n";
     assert_eq!(gateway.ask(&post("/v1", headers, &chat(0, 80))).status, 200);
     let received = &server.received()[0];
     assert_eq!(received.header("x-prefiller-host-port"), ["10.0.0.1:8000"]);
@@ -196,12 +202,12 @@ fn picker_replaces_the_body_but_not_the_model_whose_guards_ran() {
         }
         _ => Some(usual(part, &address, &[])),
     });
-    let mut config = picked([server.address()], picker.address, false);
+    let mut config = picked([server.address()], picker.address, true);
     let mut gateway = Gateway::with(|_| (), config.clone());
     assert_eq!(gateway.ask(&post("/v1", JSON, &chat(0, 80))).status, 200);
     route_by_model(&mut config);
     gateway.apply(config);
-    assert_eq!(gateway.ask(&post("/v1", JSON, &chat(0, 80))).status, 503);
+    assert_eq!(gateway.ask(&post("/v1", JSON, &chat(0, 80))).status, 400);
     assert_eq!(gateway.ask(&post("/v1", JSON, r#"{ "model": "lora-2" }"#)).status, 200);
     assert_eq!(
         Vec::from_iter(server.received().iter().map(|it| &it.body[..])),
@@ -267,6 +273,14 @@ fn only_one_request_at_a_time_waits_for_a_silent_picker_that_fails_open() {
     until("the next call", || calls() == 2);
     assert_eq!([(); 3].map(|()| gateway.ask(&request).status), [200; 3]);
     assert_eq!(calls(), 2);
+}
+
+#[test]
+fn silent_picker_that_fails_open_leaves_a_request_half_of_its_time() {
+    let (server, picker) = (server(), Picker::start(|_| Some(Vec::new())));
+    let mut config = picked([server.address()], picker.address, true);
+    config["routes"]["HTTPRoute/shop/web"]["rules"][0]["action"]["timeouts"] = json!({ "request": 4000 });
+    assert_eq!(Gateway::with(|_| (), config).ask(&post("/", JSON, "{}")).status, 200);
 }
 
 #[test]

@@ -141,3 +141,13 @@ fn tokens_pass_one_by_one_and_a_client_that_leaves_cancels_its_request() {
     drop((streaming, waiting));
     server.await_closed(2);
 }
+
+#[test]
+fn pool_with_another_algorithm_follows_that() {
+    let servers = [(); 4].map(|()| server());
+    let mut config = pool(servers.iter().map(Backend::address));
+    config["backendSettings"][POOL]["loadBalancing"]["algorithm"] = json!({ "consistentHash": ["url.path"] });
+    let gateway = Gateway::with(|_| (), config);
+    let chosen = (0..20).map(|number| gateway.ask(&post("/same", JSON, &chat(number, 4000))).body);
+    assert_eq!(BTreeSet::from_iter(chosen).len(), 1);
+}

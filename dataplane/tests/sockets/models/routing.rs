@@ -26,7 +26,7 @@ fn body_decides_the_rule_and_arrives_unchanged() {
     let requests = [
         post("/v1/chat", JSON, &large),
         chunked("/v1?model=llama", charset, &large),
-        post("/x/../v1/a", "", &large),
+        post("/x/../v1/a", "Connection: upgrade\r\nUpgrade: h2c\r\n", &large),
     ];
     for request in requests {
         assert_eq!(gateway.ask(&request).body, llama.address().to_string());
@@ -68,6 +68,11 @@ fn request_whose_model_a_server_could_read_otherwise_is_refused() {
         ("/v1", JSON, r#"{"prompt":"secret"}"#, 400),
         ("/v1", JSON, r#"{"model":"llama"} secret"#, 400),
         ("/v1?mod%65l=secret", JSON, plain, 400),
+        ("/v1/realtime?model=secret", JSON, "", 400),
+        ("/v1", "Connection: upgrade\r\nUpgrade: websocket\r\n", plain, 400),
+        ("//v1/chat", JSON, "secret", 400),
+        ("/v1%2Fchat", JSON, "secret", 400),
+        ("/V1;x/chat", JSON, "secret", 400),
         ("/v1", "Content-Encoding: gzip\r\n", plain, 415),
         ("/v1", "Content-Type: application/x-www-form-urlencoded\r\n", plain, 415),
         ("/v1", "Content-Type: application/json; charset=utf-7\r\n", plain, 415),

@@ -83,13 +83,6 @@ pub struct ModelRouting {
 impl ModelRouting {
     /// The header that gets the model, in lower case. The Inference Extension's body-based router uses the same.
     pub const HEADER: &str = "x-gateway-model-name";
-
-    /// Returns whether the body of a request for this normalized path has to name a model. Prefixes match whole segments.
-    pub fn covers(&self, path: &str) -> bool {
-        let mut rests =
-            self.paths.iter().filter_map(|prefix| path.strip_prefix(prefix.trim_end_matches('/')));
-        rests.any(|rest| rest.is_empty() || rest.starts_with('/'))
-    }
 }
 
 /// A setting of a [`TrafficPolicy`], which is inherited as a whole.
@@ -345,6 +338,15 @@ impl Encoding {
 }
 
 impl Config {
+    /// Returns the `modelRouting` that a listener inherits.
+    pub fn model_routing(&self, listener: &str) -> Option<&ModelRouting> {
+        let found = crate::inherit(self.traffic_levels(listener, None), |name| {
+            let policy = self.traffic_policies.get(name)?;
+            Some((policy.model_routing.as_ref()?, policy.enforce.contains(&TrafficField::ModelRouting)))
+        });
+        found.map(|found| found.value)
+    }
+
     /// Returns the levels of TrafficPolicies for the requests of a listener, from the highest to the lowest, as
     /// [`inherit`](crate::inherit) takes them. `rule` is a route and the index of its rule, or `None` for requests that match no rule.
     pub fn traffic_levels(

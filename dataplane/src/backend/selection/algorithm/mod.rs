@@ -103,14 +103,15 @@ impl Backend {
         Some(walk.find(|endpoint| choice.drawbacks(endpoint) == Drawbacks::NONE)?.address)
     }
 
-    /// Chooses an endpoint for a request with this prompt, as [`Self::choose`] does for others.
+    /// Chooses an endpoint for a request with this prompt, as [`Self::choose_for`] does for others.
     pub(in crate::backend) fn choose_for_prompt(
         &self,
         prompt: &Prompt,
+        hash: Option<KeyHash>,
         failed: &[SocketAddr],
     ) -> Option<InFlight> {
         match &self.selection {
-            Some(it) => it.choose_in(&it.turn, self, failed, None, Some(prompt)).cloned().map(InFlight::new),
+            Some(it) => it.choose_in(&it.turn, self, failed, hash, Some(prompt)).cloned().map(InFlight::new),
             None => self.choose(failed),
         }
     }

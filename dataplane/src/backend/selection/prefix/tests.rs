@@ -40,7 +40,7 @@ impl Replica {
 
     fn send(&self, text: &str) -> InFlight {
         let prompt = self.prompt(text);
-        let endpoint = self.backend.choose_for_prompt(&prompt, &[]).expect("an endpoint");
+        let endpoint = self.backend.choose_for_prompt(&prompt, None, &[]).expect("an endpoint");
         self.backend.prefix.as_ref().expect("it has the algorithm").record(endpoint.address, &prompt);
         endpoint
     }

@@ -40,15 +40,11 @@ pub(super) async fn steer(
     if let Some(picker) = picker {
         picker::remove_choices(live.downstream.request_mut());
         let Live { downstream, record, deadlines, context, .. } = live;
-        let answer = match record.upload.read_whole(downstream, MAX_MODEL_BODY, deadlines).await {
-            Ok(body) => {
-                let request = picker::Request::new(downstream.request(), passage, body, latest);
-                let asking = async { Ok(picker::ask(&picker, &request, context).await) };
-                while_open(downstream, deadlines, asking).await?
-            }
-            Err(Fault::BodyTooLarge) if picker.fails_open => Err("the request body is too large".into()),
-            Err(fault) => return Err(fault.into()),
-        };
+        let body = record.upload.read_whole(downstream, MAX_MODEL_BODY, deadlines).await?;
+        let request = picker::Request::new(downstream.request(), passage, body, latest);
+        let asking =
+            async { Ok(picker::ask(&picker, &request, deadlines.request_deadline(), context).await) };
+        let answer = while_open(downstream, deadlines, asking).await?;
         match answer {
             Ok(Answer::Refusal(reply)) => return Err(Stop::Reply(reply)),
             Ok(Answer::Choice(Choice { endpoints, changes, body }, stream)) => {

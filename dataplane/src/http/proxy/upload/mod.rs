@@ -61,7 +61,7 @@ impl Upload {
     #[inline]
     pub(super) fn set_route(&mut self, route: &str) {
         if let Some(kept) = &mut self.kept {
-            kept.route = Party::named(route);
+            kept.set_route(Party::named(route));
         }
     }
 

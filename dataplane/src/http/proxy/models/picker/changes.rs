@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use bytes::Bytes;
 use http::header::{CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, EXPECT, HOST, VIA};
 use http::{HeaderMap, HeaderName, HeaderValue};
+use postern_config::CREDENTIAL_HEADERS;
 use prost::Message as _;
 
 use super::messages::HeaderMutation;
@@ -90,7 +91,7 @@ impl Changes {
             let is_secret = head.headers.get_all(&read_as).iter().any(HeaderValue::is_sensitive);
             let is_fixed =
                 [CONTENT_TYPE, EXPECT, HOST, VIA].contains(&read_as) || passage.vouches_for(&read_as);
-            if is_secret || is_fixed || change.repeats(&name, &head.headers) {
+            if is_secret || is_fixed || is_credential(&read_as) {
                 continue;
             }
             if !matches!(change, Change::Append(_)) {
@@ -107,7 +108,8 @@ impl Changes {
     pub(super) fn apply_to_response(self, headers: &mut HeaderMap) {
         for (name, change) in self.permitted() {
             match change {
-                _ if change.repeats(&name, headers) => {}
+                // Pickers repeat each line, and the last one would replace the others.
+                Change::Set(value) if headers.get_all(&name).iter().any(|present| *present == value) => {}
                 Change::Remove => _ = headers.remove(name),
                 Change::Set(value) => _ = headers.try_insert(name, value),
                 Change::Append(value) => _ = headers.try_append(name, value),
@@ -124,11 +126,9 @@ impl Changes {
     }
 }
 
-impl Change {
-    /// Returns whether it sets a value that the header has. Pickers repeat each line, and the last one would replace the others.
-    fn repeats(&self, name: &HeaderName, headers: &HeaderMap) -> bool {
-        matches!(self, Self::Set(value) if headers.get_all(name).iter().any(|present| present == value))
-    }
+/// Returns whether a header is known to carry credentials, which a picker neither sees nor changes in a request.
+pub(super) fn is_credential(name: &HeaderName) -> bool {
+    CREDENTIAL_HEADERS.contains(&name.as_str()) || ["set-cookie", "x-api-key"].contains(&name.as_str())
 }
 
 fn is_of_protocol(name: &HeaderName) -> bool {

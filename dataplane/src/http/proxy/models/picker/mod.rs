@@ -37,10 +37,11 @@ pub(super) enum Answer {
     Refusal(LocalReply),
 }
 
-/// Asks the picker. Fails with the cause if it gives no usable answer in time.
+/// Asks the picker about a request that ends at `deadline`. Fails with the cause if it gives no usable answer in time.
 pub(super) async fn ask(
     picker: &Picker,
     request: &Request<'_>,
+    deadline: Instant,
     context: &ConnectionContext,
 ) -> Result<Answer, String> {
     if !picker.admits() {
@@ -55,7 +56,9 @@ pub(super) async fn ask(
         };
         let is_new = resends.needs_own_connection(AppProtocol::H2c);
         let attempt = attempt(picker, &service, &endpoint, is_new, request, context);
-        let outcome = timeout_at(began + picker.timeout(), attempt).await.unwrap_or(Err(Fault::Timeout));
+        let outcome = timeout_at(began + picker.timeout(deadline - began), attempt)
+            .await
+            .unwrap_or(Err(Fault::Timeout));
         let verdict =
             outcome.as_ref().map_or_else(|it| Outcome::of_fault(it, !it.is_refused()), |_| Outcome::Success);
         service.lineage.observe(&endpoint, verdict, dialer);
@@ -72,7 +75,10 @@ pub(super) async fn ask(
     dialer.metrics.callout(&service.name, began.elapsed());
     match decision {
         Decision::Refusal(reply) => Ok(Answer::Refusal(request.refuse(reply))),
-        Decision::Choice(choice) => Ok(Answer::Choice(request.check(choice)?, stream)),
+        Decision::Choice(choice) if request.changes_model(&choice) => {
+            Ok(Answer::Refusal(request.refuse_changed_model()))
+        }
+        Decision::Choice(choice) => Ok(Answer::Choice(request.confine(choice)?, stream)),
     }
 }
 

@@ -57,7 +57,7 @@ impl Report {
         let (outbox, (is_open, ended)) = (stream.take_outbox()?, oneshot::channel());
         tokio::spawn(async move {
             tokio::select! {
-                () = async { while stream.next().await.is_ok() {} } => {}
+                () = stream.drain() => {}
                 () = async { _ = ended.await; sleep(REPORT_TIMEOUT).await } => {}
             }
         });

@@ -3,8 +3,8 @@
 use bytes::Bytes;
 use http::header::HOST;
 use http::{HeaderMap, HeaderName, HeaderValue};
-use postern_config::CREDENTIAL_HEADERS;
 
+use super::changes::is_credential;
 use super::messages::processing_request::Request as Part;
 use super::messages::value::Kind;
 use super::messages::{
@@ -13,6 +13,7 @@ use super::messages::{
 use super::replies::{CHUNK, Choice};
 use crate::backend::Latest;
 use crate::codec::RequestHeader;
+use crate::codec::fault::Fault;
 use crate::codec::headers::is_hop_by_hop;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::model_request::ModelRequest;
@@ -62,38 +63,49 @@ impl<'a> Request<'a> {
         let values =
             Vec::from_iter(pool.endpoints().iter().map(|endpoint| text(endpoint.address.to_string())));
         let subset = (!values.is_empty()).then(|| Kind::ListValue(ListValue { values }));
+        let hint =
+            subset.map(|it| metadata("envoy.lb.subset_hint", "x-gateway-destination-endpoint-subset", it));
         let first = ProcessingRequest {
             request: Some(Part::RequestHeaders(self.head.clone())),
-            metadata_context: subset
-                .map(|it| metadata("envoy.lb.subset_hint", "x-gateway-destination-endpoint-subset", it)),
+            metadata_context: hint.clone(),
             protocol_config: Some(ProtocolConfiguration {
                 request_body_mode: FULL_DUPLEX_STREAMED,
                 response_body_mode: FULL_DUPLEX_STREAMED,
             }),
         };
-        let chunks = (0..self.body.len()).step_by(CHUNK).map(|start| {
+        let chunks = (0..self.body.len()).step_by(CHUNK).map(move |start| {
             let end = self.body.len().min(start + CHUNK);
-            message(Part::RequestBody(HttpBody {
-                body: self.body.slice(start..end),
-                end_of_stream: end == self.body.len(),
-            }))
+            let (body, end_of_stream) = (self.body.slice(start..end), end == self.body.len());
+            // llm-d reads the metadata of the last message.
+            let metadata_context = hint.as_ref().filter(|_| end_of_stream).cloned();
+            ProcessingRequest {
+                metadata_context,
+                ..message(Part::RequestBody(HttpBody { body, end_of_stream }))
+            }
         });
         std::iter::once(first).chain(chunks)
     }
 
-    /// Leaves only endpoints of the pool in a choice. Fails if none is left, or the body names another model than the guards saw.
-    pub(super) fn check(&self, mut choice: Choice) -> Result<Choice, &'static str> {
+    /// Leaves only endpoints of the pool in a choice. Fails if none is left.
+    pub(super) fn confine(&self, mut choice: Choice) -> Result<Choice, &'static str> {
         let pool = self.pool.get();
         choice.endpoints.retain(|address| pool.has(*address));
-        if choice.endpoints.is_empty() {
-            return Err("it named no endpoint of the pool");
-        }
-        if let Some((model, body)) = self.model.as_ref().zip(choice.body.as_ref())
-            && ModelRequest::scan(body).and_then(|request| request.model()).as_ref() != Ok(model)
-        {
-            return Err("it changed the model that the request was routed by");
-        }
-        Ok(choice)
+        if choice.endpoints.is_empty() { Err("it named no endpoint of the pool") } else { Ok(choice) }
+    }
+
+    /// Returns whether the body of a choice names another model than the guards saw.
+    pub(super) fn changes_model(&self, choice: &Choice) -> bool {
+        let read = |body| ModelRequest::scan(body).and_then(|request| request.model()).ok();
+        self.model.is_some() && choice.body.as_deref().is_some_and(|body| read(body) != self.model)
+    }
+
+    /// Returns the response to a request whose model the picker has changed. A client can ask llm-d for that, so it is no failure
+    /// of the picker: failing open would let the client skip the picker's other changes.
+    pub(super) fn refuse_changed_model(&self) -> LocalReply {
+        LocalReply::fault(
+            &Fault::NoModel("the endpoint picker changed the model that the request was routed by"),
+            &self.headers,
+        )
     }
 
     /// Returns the picker's own response in the form that the client understands.
@@ -117,11 +129,7 @@ pub(super) fn http_headers(pseudo: &[(&str, &str)], headers: &HeaderMap, end_of_
         raw_value: Bytes::copy_from_slice(value),
     };
     let is_sent = |(name, value): &(&HeaderName, &HeaderValue)| {
-        let is_secret = value.is_sensitive() || CREDENTIAL_HEADERS.contains(&name.as_str());
-        !is_secret
-            && !["set-cookie", "x-api-key"].contains(&name.as_str())
-            && **name != HOST
-            && !is_hop_by_hop(name)
+        !value.is_sensitive() && !is_credential(name) && **name != HOST && !is_hop_by_hop(name)
     };
     let lines = headers.iter().filter(is_sent).map(|(name, value)| line(name.as_str(), value.as_bytes()));
     let headers = pseudo.iter().map(|(name, value)| line(name, value.as_bytes())).chain(lines).collect();

@@ -84,21 +84,35 @@ impl Stream {
         self.outbox.take()
     }
 
+    /// Sends what is queued, and discards all replies, until the call ends or the picker has sent too much.
+    pub(super) async fn drain(mut self) {
+        loop {
+            self.inbox.unread = BytesMut::new();
+            if self.receive().await.is_err() {
+                return;
+            }
+        }
+    }
+
     /// Returns the next reply. Fails if the call has ended. Cancel safe.
     pub(super) async fn next(&mut self) -> Result<ProcessingResponse, Fault> {
-        let Self { upstream, has_head, sending, inbox, .. } = self;
         loop {
-            if let Some(reply) = inbox.next().map_err(|cause| Fault::Upstream(cause.into()))? {
+            if let Some(reply) = self.inbox.next().map_err(|cause| Fault::Upstream(cause.into()))? {
                 return Ok(reply);
             }
-            let mut reading = pin!(read(upstream, has_head));
-            let chunk = poll_fn(|cx| {
-                sending.poll(cx);
-                reading.as_mut().poll(cx)
-            });
-            let chunk = chunk.await?;
-            inbox.add(&chunk, sending.bytes).map_err(|cause| Fault::Upstream(cause.into()))?;
+            self.receive().await?;
         }
+    }
+
+    /// Sends what is queued, until the picker has sent more bytes.
+    async fn receive(&mut self) -> Result<(), Fault> {
+        let mut reading = pin!(read(&mut self.upstream, &mut self.has_head));
+        let chunk = poll_fn(|cx| {
+            self.sending.poll(cx);
+            reading.as_mut().poll(cx)
+        });
+        let chunk = chunk.await?;
+        self.inbox.add(&chunk, self.sending.bytes).map_err(|cause| Fault::Upstream(cause.into()))
     }
 }
 
