@@ -10,6 +10,9 @@ use super::name::InvalidName;
 use crate::text::{named, serde_as_text};
 use crate::{BackendTls, Fault, Hostname, ObjectKey, Port, RetryBudget, SessionPersistence};
 
+/// What the key of a picker has in place of a filter. Unlike a filter, it has no namespace.
+const PICKER: &str = "picker";
+
 /// What requests are sent to. A Service port is printed as `namespace/name:port`, others with their kind in front, as in
 /// `XBackend/namespace/name:port`.
 #[derive(Clone, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
@@ -21,7 +24,8 @@ pub struct BackendKey {
     /// The port of the object (not the target port).
     pub port: Port,
     /// The HTTPFilter that gives some backendRefs connections of their own. It is printed as part of the name, as in
-    /// `shop/web@shop.tls:443`, so that older data planes take it for another backend.
+    /// `shop/web@shop.tls:443`, so that older data planes take it for another backend. The connections to a picker are apart in
+    /// the same way: see [`Self::into_picker`].
     pub filter: Option<Box<ObjectKey>>,
 }
 
@@ -119,7 +123,19 @@ pub enum AppProtocol {
     H2c,
 }
 
+impl crate::Config {
+    /// Returns the picker of a backend.
+    pub fn picker(&self, backend: &BackendKey) -> Option<&Picker> {
+        self.backends.get(backend)?.picker.as_ref()
+    }
+}
+
 impl BackendKind {
+    /// Returns whether objects of the kind can select pods by their labels, without a Service.
+    pub fn selects_pods(self) -> bool {
+        matches!(self, Self::XBackend | Self::InferencePool)
+    }
+
     /// Splits `KIND/REST` into the kind and the rest. A text without a kind is that of a Service: no namespace has capital letters.
     pub fn split(text: &str) -> (Self, &str) {
         let after = |kind: Self| Some((kind, text.strip_prefix(kind.as_str())?.strip_prefix('/')?));
@@ -132,6 +148,17 @@ impl BackendKey {
     /// The key of a Service port.
     pub fn of_service(service: ObjectKey, port: impl Into<Port>) -> Self {
         Self { kind: BackendKind::Service, object: service, port: port.into(), filter: None }
+    }
+
+    /// Returns the key of this port as the picker of InferencePools, printed as in `shop/epp@picker:9002`. A picker gets TLS by
+    /// default, which a route to the same port does not.
+    pub fn into_picker(self) -> Self {
+        Self { filter: Some(Box::new(ObjectKey::new("", PICKER))), ..self }
+    }
+
+    /// Returns whether [`Self::into_picker`] has made this key.
+    pub fn is_picker(&self) -> bool {
+        self.filter.as_ref().is_some_and(|filter| filter.parts() == ("", PICKER))
     }
 
     /// Returns the key of the same endpoints, whichever filter connects to them.
@@ -159,6 +186,7 @@ impl fmt::Display for BackendKey {
         }
         match &self.filter {
             None => write!(f, "{}:{}", self.object, self.port),
+            Some(_) if self.is_picker() => write!(f, "{}@{PICKER}:{}", self.object, self.port),
             Some(filter) => write!(f, "{}@{}.{}:{}", self.object, filter.namespace, filter.name, self.port),
         }
     }
@@ -171,8 +199,10 @@ impl FromStr for BackendKey {
         let wrong = || InvalidName::new(text, "NAMESPACE/NAME:PORT");
         let (object, port) = text.rsplit_once(':').ok_or_else(wrong)?;
         let (kind, object) = BackendKind::split(object);
-        let filtered =
-            object.split_once('@').and_then(|(object, filter)| Some((object, filter.split_once('.')?)));
+        let filtered = object.split_once('@').and_then(|(object, filter)| match filter {
+            PICKER => Some((object, ("", PICKER))),
+            _ => Some((object, filter.split_once('.')?)),
+        });
         let filter = filtered.map(|(_, (namespace, name))| Box::new(ObjectKey::new(namespace, name)));
         let object = filtered.map_or(object, |(object, _)| object);
         Ok(Self { kind, filter, object: object.parse()?, port: port.parse().map_err(|_| wrong())? })

@@ -235,13 +235,14 @@ impl Config {
     }
 }
 
-/// Returns only the settings of a policy that protect: those for request bodies, and an exemption from the cache.
+/// Returns only the settings of a policy that protect: those for request bodies and their models, and an exemption from the cache.
 fn restrictions(policy: &TrafficPolicy) -> TrafficPolicy {
     let bodies = TrafficPolicy {
         enforce: policy.enforce.clone(),
         request_body: policy.request_body,
         request_buffer: policy.request_buffer,
         buffers_only_without_length: policy.buffers_only_without_length,
+        model_routing: policy.model_routing.clone(),
         ..TrafficPolicy::default()
     };
     if policy.cache.is_some() { without_cache(bodies) } else { bodies }

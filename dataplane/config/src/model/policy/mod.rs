@@ -29,6 +29,6 @@ pub use rate_limit::{
 };
 pub use template::{Template, TemplatePart, TemplateReference};
 pub use traffic::{
-    Compression, DefaultRetry, DefaultTimeouts, Encoding, PolicyLevel, PolicyName, ResponseCache,
-    RoutePolicies, TrafficField, TrafficPolicy, UserAgents,
+    Compression, DefaultRetry, DefaultTimeouts, Encoding, ModelRouting, PolicyLevel, PolicyName,
+    ResponseCache, RoutePolicies, TrafficField, TrafficPolicy, UserAgents,
 };
