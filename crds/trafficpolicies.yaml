@@ -35,7 +35,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: "Settings for the HTTP requests of Gateways, listeners, ListenerSets, routes and rules: timeouts, retries, body limits, compression, caching, response headers and error responses."
+        description: "Settings for the HTTP requests of Gateways, listeners, ListenerSets, routes and rules: timeouts, retries, body limits, compression, caching, response headers, error responses and routing by model."
         properties:
           spec:
             description: >-
@@ -183,6 +183,7 @@ spec:
                   - balancing
                   - useClientProtocol
                   - cache
+                  - modelRouting
                   type: string
                 maxItems: 16
                 type: array
@@ -351,6 +352,24 @@ spec:
                     rule: "!(has(self.statusCode) && has(self.backendRef) && has(self.backendRef.useStatus) && self.backendRef.useStatus)"
                 maxItems: 32
                 type: array
+              modelRouting:
+                description: "Lets rules match the `model` of a JSON body as the header `X-Gateway-Model-Name`. Every request of the listener loses the header that its client has sent. A policy with this setting cannot target routes. Default: inherited, or else off."
+                nullable: true
+                properties:
+                  paths:
+                    description: >-
+                      The path prefixes, such as `/v1`, under which a body has to be JSON with a
+                      `model`. They match whole segments. Other bodies there get 400, 413 or 415.
+                    items:
+                      maxLength: 1024
+                      pattern: ^/$|^(/\.*[-A-Za-z0-9_~:@][-A-Za-z0-9._~:@]*)+/?$
+                      type: string
+                    maxItems: 16
+                    minItems: 1
+                    type: array
+                required:
+                - paths
+                type: object
               requestBody:
                 description: "Limits the size of request bodies without buffering them. Default: inherited, or else no limit."
                 nullable: true
@@ -715,7 +734,9 @@ spec:
                 without sectionName
               rule: "!has(self.targetRefs) || !self.targetRefs.exists(t, t.kind == 'GatewayClass') || (size(self.targetRefs) <= 16 && (!has(self.targetSelectors) || size(self.targetSelectors) == 0) && self.targetRefs.all(t, t.kind == 'GatewayClass' && !has(t.sectionName)))"
             - message: enforce can only name settings that this policy sets
-              rule: "!has(self.enforce) || self.enforce.all(f, (f == 'timeouts' && has(self.timeouts)) || (f == 'balancing' && has(self.balancing)) || (f == 'retry' && has(self.retry)) || (f == 'requestBody' && has(self.requestBody)) || (f == 'requestBuffer' && has(self.requestBuffer)) || (f == 'compression' && has(self.compression)) || (f == 'responseHeaders' && has(self.responseHeaders)) || (f == 'errorResponses' && has(self.errorResponses)) || (f == 'useClientProtocol' && has(self.useClientProtocol)) || (f == 'cache' && has(self.cache)))"
+              rule: "!has(self.enforce) || self.enforce.all(f, (f == 'timeouts' && has(self.timeouts)) || (f == 'balancing' && has(self.balancing)) || (f == 'retry' && has(self.retry)) || (f == 'requestBody' && has(self.requestBody)) || (f == 'requestBuffer' && has(self.requestBuffer)) || (f == 'compression' && has(self.compression)) || (f == 'responseHeaders' && has(self.responseHeaders)) || (f == 'errorResponses' && has(self.errorResponses)) || (f == 'useClientProtocol' && has(self.useClientProtocol)) || (f == 'cache' && has(self.cache)) || (f == 'modelRouting' && has(self.modelRouting)))"
+            - message: "modelRouting applies before a route is selected: target a GatewayClass, a Gateway or a ListenerSet"
+              rule: "!has(self.modelRouting) || !((has(self.targetRefs) && self.targetRefs.exists(t, t.kind in ['HTTPRoute', 'GRPCRoute'])) || (has(self.targetSelectors) && self.targetSelectors.exists(t, t.kind in ['HTTPRoute', 'GRPCRoute'])))"
           status:
             description: The state of the object, as controllers report it.
             properties:

@@ -37,7 +37,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: "Settings for Services, their ports, ServiceImports and XBackends: load balancing, health checks, limits, connections, a standby, the version of HTTP, and TLS without a CA."
+        description: "Settings for Services, their ports, ServiceImports, XBackends and InferencePools: load balancing, health checks, limits, connections, a standby, the version of HTTP, and TLS without a CA."
         properties:
           spec:
             description: >-
@@ -278,21 +278,22 @@ spec:
                     - Endpoint
                     type: string
                   requests:
-                    description: "The most requests in flight. Default: no limit."
+                    description: "The most requests in flight. With the algorithm `Prefix` and `per: Endpoint`, the requests of all replicas of the Gateway count together, and wait in one queue. Default: no limit."
                     format: int32
                     maximum: 1000000
                     minimum: 1
                     type: integer
                 type: object
               loadBalancing:
-                description: "How an endpoint is chosen. Default: inherited, or else `LeastRequest`."
+                description: "How an endpoint is chosen. Default: inherited, or else `Prefix` for an InferencePool and `LeastRequest` for others."
                 properties:
                   algorithm:
-                    description: "`LeastRequest` prefers endpoints with fewer requests in flight. `RoundRobin` takes them in turn. `ConsistentHash` sends requests with the same `hashOn` attributes to the same endpoint. Default: `LeastRequest`."
+                    description: "`LeastRequest` prefers endpoints with fewer requests in flight. `RoundRobin` takes them in turn. `ConsistentHash` sends requests with the same `hashOn` attributes to the same endpoint. `Prefix` prefers the model server that was sent the beginning of the prompt before, unless it is much busier than the others, and balances TCP and UDP by load. Default: `LeastRequest`."
                     enum:
                     - LeastRequest
                     - RoundRobin
                     - ConsistentHash
+                    - Prefix
                     type: string
                   hashOn:
                     description: "The request attributes that `ConsistentHash` hashes together, such as `client.address` or `http.request.header.x-user`. They are the same as in `setHeaders` of an HTTPFilter. A request that has none of them is balanced by `LeastRequest`. Default: none."
@@ -329,7 +330,7 @@ spec:
                 - HTTP2
                 type: string
               targetRefs:
-                description: "The Services, ServiceImports and XBackends that the policy applies to. `sectionName` is the name of a port, or its number if no port has that name. Default: none."
+                description: "The Services, ServiceImports, XBackends and InferencePools that the policy applies to. `sectionName` is the name of a port, or its number if no port has that name. Default: none."
                 items:
                   properties:
                     group:
@@ -362,12 +363,14 @@ spec:
                 x-kubernetes-validations:
                 - message: >-
                     a target must be a Service of the empty group, a ServiceImport of
-                    multicluster.x-k8s.io or an XBackend of gateway.networking.x-k8s.io
+                    multicluster.x-k8s.io, an XBackend of gateway.networking.x-k8s.io or an InferencePool of
+                    inference.networking.k8s.io
                   rule: >-
                     self.all(t, (t.kind == 'Service' && (!has(t.group) || t.group == '')) ||
                     (t.kind == 'ServiceImport' && (!has(t.group) || t.group == 'multicluster.x-k8s.io')) ||
                     (t.kind == 'XBackend' && (!has(t.group) || t.group ==
-                    'gateway.networking.x-k8s.io')))
+                    'gateway.networking.x-k8s.io')) || (t.kind == 'InferencePool' && (!has(t.group) || t.group ==
+                    'inference.networking.k8s.io')))
               targetSelectors:
                 description: "Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none."
                 items:
@@ -446,12 +449,14 @@ spec:
                 x-kubernetes-validations:
                 - message: >-
                     a target must be a Service of the empty group, a ServiceImport of
-                    multicluster.x-k8s.io or an XBackend of gateway.networking.x-k8s.io
+                    multicluster.x-k8s.io, an XBackend of gateway.networking.x-k8s.io or an InferencePool of
+                    inference.networking.k8s.io
                   rule: >-
                     self.all(t, (t.kind == 'Service' && (!has(t.group) || t.group == '')) ||
                     (t.kind == 'ServiceImport' && (!has(t.group) || t.group == 'multicluster.x-k8s.io')) ||
                     (t.kind == 'XBackend' && (!has(t.group) || t.group ==
-                    'gateway.networking.x-k8s.io')))
+                    'gateway.networking.x-k8s.io')) || (t.kind == 'InferencePool' && (!has(t.group) || t.group ==
+                    'inference.networking.k8s.io')))
               tls:
                 description: "TLS to a backend whose certificate no CA vouches for. A BackendTLSPolicy for the same port takes precedence. Default: inherited, or else none."
                 nullable: true

@@ -70,6 +70,9 @@ patterns! {
     DURATION = r"^([0-9]{1,5}(h|m|s|ms)){1,4}$", "a duration such as 10s, 500ms or 1h30m";
     PATH = r"^(?:[-A-Za-z0-9/._~!$&'()*+,;=:@]|[%][0-9a-fA-F]{2})+$",
         "characters that are valid in a URL path; percent-encode all others (%XX)";
+    /// A prefix of normalized paths, which have no empty segments, no dot segments and no needless percent-encoding.
+    PATH_PREFIX = r"^/$|^(/\.*[-A-Za-z0-9_~:@][-A-Za-z0-9._~:@]*)+/?$",
+        "a path such as /v1, of letters, digits and -._~:@, without an empty segment, `.` or `..`";
     PROTOCOL = r"^[a-zA-Z0-9]([-a-zA-Z0-9]*[a-zA-Z0-9])?$|[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\/[A-Za-z0-9]+$",
         "HTTP, HTTPS, TLS, TCP, UDP, or a name with a domain such as example.com/quic";
     ADDRESS_TYPE = r"^Hostname|IPAddress|NamedAddress|[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\/[A-Za-z0-9\/\-._~%!$&'()*+,;=:]+$",

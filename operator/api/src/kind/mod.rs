@@ -10,7 +10,9 @@ use std::fmt;
 use postern_config::{BackendKind, RouteKind};
 use serde::{Serialize, Serializer};
 
-use self::groups::{CERTIFICATES_GROUP, GROUP, INGRESS_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP};
+use self::groups::{
+    CERTIFICATES_GROUP, GROUP, INFERENCE_GROUP, INGRESS_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP,
+};
 
 macro_rules! kind {
     (
@@ -115,11 +117,12 @@ impl Kind {
     /// Returns whether an operator without RBAC permissions for the kind can run as if no object of the kind existed. References
     /// to such objects then fail, and no request passes that one of them would have refused.
     ///
-    /// This holds for experimental kinds, ClusterTrustBundles, ServiceImports and Postern's kinds. Ignoring a BackendTLSPolicy
-    /// would send cleartext to its backends, and ignoring a ListenerSet or a route would give its requests to other routes.
-    /// AccessPolicy is optional only while none is in use, which the operator detects from the statuses of the targets.
+    /// This holds for experimental kinds, ClusterTrustBundles, ServiceImports, InferencePools and Postern's kinds. Ignoring a
+    /// BackendTLSPolicy would send cleartext to its backends, and ignoring a ListenerSet or a route would give its requests to
+    /// other routes. AccessPolicy is optional only while none is in use, which the operator detects from the statuses of the
+    /// targets.
     pub fn is_optional(self) -> bool {
-        [CERTIFICATES_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP].contains(&self.group())
+        [CERTIFICATES_GROUP, INFERENCE_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP].contains(&self.group())
     }
 
     /// Returns whether a CustomResourceDefinition defines the kind. The others are built into Kubernetes.
@@ -163,6 +166,11 @@ impl Kind {
         matches!(self, Self::Service | Self::ServiceImport)
     }
 
+    /// Returns the kind as a `BackendKind`, if requests can be sent to it.
+    pub fn as_backend(self) -> Option<BackendKind> {
+        BackendKind::ALL.iter().copied().find(|kind| Self::from(*kind) == self)
+    }
+
     /// Returns the kind as a `RouteKind`, if it is a route of the Gateway API.
     pub fn as_route(self) -> Option<RouteKind> {
         self.as_str().parse().ok()
@@ -187,6 +195,7 @@ impl From<BackendKind> for Kind {
             BackendKind::Service => Self::Service,
             BackendKind::ServiceImport => Self::ServiceImport,
             BackendKind::XBackend => Self::XBackend,
+            BackendKind::InferencePool => Self::InferencePool,
         }
     }
 }

@@ -29,6 +29,7 @@ macro_rules! kinds {
             Descendant {
                 backend_tls_policies: BackendTlsPolicy = GROUP "BackendTLSPolicy" ["v1", "v1alpha3"] Namespaced backend_tls_policy,
                 x_backends: XBackend = X_GROUP "XBackend" ["v1alpha1"] Namespaced x_backend,
+                inference_pools: InferencePool = INFERENCE_GROUP "InferencePool" ["v1"] Namespaced inference_pool,
                 backend_traffic_policies: BackendTrafficPolicy = X_GROUP "XBackendTrafficPolicy" ["v1alpha1"] Namespaced backend_traffic_policy,
                 telemetry_policies: TelemetryPolicy = X_GROUP "XTelemetryPolicy" ["v1alpha1"] Namespaced telemetry_policy,
                 traffic_policies: TrafficPolicy = OWN_GROUP "TrafficPolicy" ["v1alpha1"] Namespaced traffic_policy,

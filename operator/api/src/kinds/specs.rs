@@ -25,6 +25,7 @@ specs! {
     UdpRouteSpec = UdpRoute with RouteStatus,
     BackendTlsPolicySpec = BackendTlsPolicy with PolicyStatus,
     XBackendSpec = XBackend with PolicyStatus,
+    InferencePoolSpec = InferencePool with PolicyStatus,
     BackendTrafficPolicySpec = BackendTrafficPolicy with PolicyStatus,
     TelemetryPolicySpec = TelemetryPolicy with PolicyStatus,
     TrafficPolicySpec = TrafficPolicy with PolicyStatus,

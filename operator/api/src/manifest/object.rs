@@ -133,7 +133,7 @@ pub(super) fn all_findings(node: &mut Node, kind: Kind, namespace: &str) -> Vec<
 }
 
 fn validate_fields(node: &mut Node, kind: Kind) -> Vec<Finding> {
-    if [types::GROUP, types::X_GROUP, types::OWN_GROUP].contains(&kind.group()) {
+    if [types::GROUP, types::X_GROUP, types::INFERENCE_GROUP, types::OWN_GROUP].contains(&kind.group()) {
         validate_custom(node, kind)
     } else {
         validate_core(node, kind)

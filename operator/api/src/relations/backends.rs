@@ -5,8 +5,8 @@ use postern_config::{BackendKind, ObjectKey};
 use super::{Need, Protection, Reference, Relations};
 use crate::kinds::Kind;
 use crate::types::{
-    AuthorityReference, EndpointSlice, ObjectReference, SLICE_LABELS, SecretObjectReference, Service,
-    XBackendSpec, XBackendTlsMode,
+    AuthorityReference, EndpointSlice, InferencePoolSpec, ObjectReference, SLICE_LABELS,
+    SecretObjectReference, Service, XBackendSpec, XBackendTlsMode,
 };
 
 /// Returns the Service that a DNS name refers to, if any. A domain other than `cluster.local` may belong to another cluster.
@@ -57,8 +57,15 @@ impl Relations {
         self.protection = (tls.mode != XBackendTlsMode::None).then_some(Protection::BackendTls);
     }
 
+    pub(super) fn inference_pool(&mut self, spec: &InferencePoolSpec) {
+        let InferencePoolSpec { selector, endpoint_picker_ref, target_ports: _, app_protocol: _, unknown: _ } =
+            spec;
+        self.labels.extend(selector.match_labels.keys().cloned());
+        endpoint_picker_ref.iter().for_each(|picker| self.backend(&picker.into()));
+    }
+
     pub(super) fn backend(&mut self, ObjectReference { kind, namespace, name, port, .. }: &ObjectReference) {
-        let need = port.map_or(Need::Whole, Need::Port);
+        let need = port.filter(|_| *kind != Kind::InferencePool).map_or(Need::Whole, Need::Port);
         self.references.extend(self.chosen(kind, namespace.as_deref(), name, need));
     }
 

@@ -25,7 +25,7 @@ pub const GUARD_KINDS: &[Kind] = &[Kind::AccessPolicy, Kind::RateLimitPolicy];
 /// The kinds of policies that can target a GatewayClass.
 pub const CLASS_POLICY_KINDS: [Kind; 3] = [Kind::AccessPolicy, Kind::RateLimitPolicy, Kind::TrafficPolicy];
 /// The kinds of backends, which can get TLS from a policy. A BackendTLSPolicy can target the first two.
-pub const BACKEND_KINDS: &[Kind] = &[Kind::Service, Kind::ServiceImport, Kind::XBackend];
+pub const BACKEND_KINDS: &[Kind] = &[Kind::Service, Kind::ServiceImport, Kind::XBackend, Kind::InferencePool];
 
 /// What one object refers to, and how it protects requests. References to kinds that Postern does not read are left out.
 #[derive(Debug, Default)]
@@ -98,7 +98,7 @@ pub enum Protection {
     Guard,
     /// A policy only reports the requests that it would refuse.
     Audit,
-    /// A policy limits the request bodies of its targets, or keeps their responses out of a cache.
+    /// A policy limits the request bodies of its targets, routes by their model, or keeps their responses out of a cache.
     Restriction,
     /// Requests to a backend are encrypted.
     BackendTls,
@@ -154,6 +154,7 @@ impl Relations {
             AnyObject::EndpointSlice(it) => all.endpoint_slice(it),
             AnyObject::Service(it) => all.service(it),
             AnyObject::XBackend(it) => all.x_backend(&it.spec),
+            AnyObject::InferencePool(it) => all.inference_pool(&it.spec),
             // A ReferenceGrant permits the references of others, and needs none of the objects that it names.
             AnyObject::ReferenceGrant(_) => {}
             AnyObject::ClusterTrustBundle(_) | AnyObject::Namespace(_) => {}

@@ -15,13 +15,16 @@ pub(crate) fn restricts_bodies(policy: &TrafficPolicySpec) -> bool {
         .any(|size| size.rounded_up() != Some(0))
 }
 
-/// Returns the protecting settings of a TrafficPolicy: its body limit and its exemption from a cache. `None` if it has neither.
+/// Returns the protecting settings of a TrafficPolicy: its body limit, its `modelRouting` and its exemption from a cache. `None`
+/// if it has none of them.
 pub fn protecting_part(policy: &TrafficPolicySpec) -> Option<TrafficPolicySpec> {
     let request_body = policy.request_body.clone().filter(|limit| limit.max.rounded_up() != Some(0));
     let cache = policy.cache.clone().filter(is_off);
-    (request_body.is_some() || cache.is_some()).then(|| TrafficPolicySpec {
+    let model_routing = policy.model_routing.clone();
+    (request_body.is_some() || cache.is_some() || model_routing.is_some()).then(|| TrafficPolicySpec {
         request_body,
         cache,
+        model_routing,
         ..TrafficPolicySpec::default()
     })
 }
@@ -96,7 +99,8 @@ impl Relations {
             target_refs,
             target_selectors,
             error_responses,
-            cache,
+            cache: _,
+            model_routing: _,
             request_body: _,
             request_buffer: _,
             enforce: _,
@@ -115,8 +119,8 @@ impl Relations {
                 self.add(Kind::Service, pages.namespace.as_deref(), &pages.name, Need::Port(pages.port));
             }
         }
-        let is_cache_off = cache.as_ref().is_some_and(is_off);
-        self.protection = (restricts_bodies(spec) || is_cache_off).then_some(Protection::Restriction);
+        self.protection =
+            (restricts_bodies(spec) || protecting_part(spec).is_some()).then_some(Protection::Restriction);
     }
 
     pub(super) fn guard(&mut self, mode: Option<GuardMode>) {

@@ -10,6 +10,7 @@ mod gateway_class;
 mod gateway_tls;
 mod grpc_route;
 mod http_route;
+mod inference_pool;
 mod layer4_routes;
 mod listener_set;
 mod open;
@@ -32,6 +33,7 @@ pub use gateway_class::*;
 pub use gateway_tls::*;
 pub use grpc_route::*;
 pub use http_route::*;
+pub use inference_pool::*;
 pub use k8s_openapi::api::core::v1::{ConfigMap, Namespace, Secret, Service};
 pub use k8s_openapi::api::discovery::v1::EndpointSlice;
 pub use k8s_openapi::api::networking::v1::{Ingress, IngressClass};
@@ -102,6 +104,8 @@ pub type BackendPolicy = Object<BackendPolicySpec>;
 pub type OwnFilter = Object<OwnFilterSpec>;
 /// An `XBackend`
 pub type XBackend = Object<XBackendSpec>;
+/// An `InferencePool`
+pub type InferencePool = Object<InferencePoolSpec>;
 /// A `ReferenceGrant`
 pub type ReferenceGrant = Object<ReferenceGrantSpec>;
 /// A `ServiceImport`
@@ -131,7 +135,7 @@ pub trait RouteSpec: ObjectSpec<Status = RouteStatus> {
     fn hostnames(&self) -> &[String];
 }
 
-/// The common part of the specs of policies and XBackends, whose status has an entry for each ancestor.
+/// The common part of the specs of policies, XBackends and InferencePools, whose status has an entry for each ancestor.
 pub trait DescendantSpec: ObjectSpec<Status = PolicyStatus> {
     /// The `targetRefs` of a policy.
     fn target_refs(&self) -> &[PolicyTargetReference] {
@@ -147,6 +151,12 @@ pub trait DescendantSpec: ObjectSpec<Status = PolicyStatus> {
     fn target_selectors(&self) -> &[TargetSelector] {
         &[]
     }
+}
+
+/// The spec of a backend that can select pods by their labels.
+pub trait PodSelectorSpec: DescendantSpec {
+    /// Returns the labels that a pod must have, and its ports; `None` if the backend selects no pods.
+    fn pods(&self) -> Option<(&BTreeMap<String, String>, Vec<u16>)>;
 }
 
 /// An object whose spec type this crate defines: metadata, spec and status.

@@ -17,7 +17,7 @@ pub(super) fn gateway_kind() -> String {
     "Gateway".into()
 }
 
-fn service_kind() -> String {
+pub(super) fn service_kind() -> String {
     "Service".into()
 }
 

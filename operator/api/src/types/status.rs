@@ -143,9 +143,11 @@ pub struct RouteStatus {
 pub struct ParentStatus {
     /// The parentRef, with its namespace set.
     pub parent_ref: ParentReference,
-    /// The name of the controller.
+    /// The name of the controller. In the status of an InferencePool, other controllers may leave it out.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub controller_name: String,
     /// The conditions `Accepted`, `ResolvedRefs` and `PartiallyInvalid`.
+    #[serde(default)]
     pub conditions: Vec<Condition>,
 }
 

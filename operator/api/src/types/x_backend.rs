@@ -5,7 +5,10 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::open::open_enum;
-use super::{BackendTlsValidation, DescendantSpec, SecretObjectReference, SessionPersistence, UnknownFields};
+use super::{
+    BackendTlsValidation, DescendantSpec, PodSelectorSpec, SecretObjectReference, SessionPersistence,
+    UnknownFields,
+};
 
 /// `XBackend.spec`
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
@@ -69,7 +72,7 @@ pub struct ExternalHostnameBackend {
     pub unknown: UnknownFields,
 }
 
-/// Pods of the XBackend's namespace.
+/// Pods of the backend's namespace.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct EndpointSelectorBackend {
@@ -133,3 +136,9 @@ open_enum! {
 }
 
 impl DescendantSpec for XBackendSpec {}
+
+impl PodSelectorSpec for XBackendSpec {
+    fn pods(&self) -> Option<(&BTreeMap<String, String>, Vec<u16>)> {
+        Some((&self.endpoint_selector.as_ref()?.match_labels, vec![self.port.number?]))
+    }
+}

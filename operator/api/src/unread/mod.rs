@@ -10,6 +10,7 @@ mod config_maps;
 pub(crate) mod empty;
 mod ingresses;
 mod keys;
+mod models;
 mod policies;
 mod protected;
 mod routes;

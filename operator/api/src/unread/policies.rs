@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use super::{Keys, Mistake, Unread, bodies, caches, items};
+use super::{Keys, Mistake, Unread, bodies, caches, items, models};
 use crate::kinds::{AnyObject, Kind, WrongShape, parse};
 use crate::relations::{BACKEND_KINDS, CLASS_POLICY_KINDS, GUARD_KINDS};
 use crate::types::{
@@ -107,11 +107,14 @@ pub(super) fn stand_in(policy: &Unread, kind: Kind) -> Option<AnyObject> {
             options: Default::default(),
             unknown: policy.marker(),
         })),
-        // Only the body and cache settings of a TrafficPolicy protect, so the others are left out.
+        // Only the body, model and cache settings of a TrafficPolicy protect, so the others are left out.
         Kind::TrafficPolicy => {
             let mut settings = bodies::stand_in(policy);
             if caches::may_be_set(policy) {
                 caches::turn_off(settings.get_or_insert_default());
+            }
+            if models::may_be_set(policy) {
+                models::keep(policy, settings.get_or_insert_default());
             }
             let mut stand_in = policy.with_spec(TrafficPolicySpec {
                 target_refs: targets.references,

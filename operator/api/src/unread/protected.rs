@@ -6,7 +6,7 @@ use postern_config::{ObjectKey, RouteKind};
 use serde_json::Value;
 
 use super::policies::may_have_tls;
-use super::{Keys, Unread, bodies, caches, ingresses};
+use super::{Keys, Unread, bodies, caches, ingresses, models};
 use crate::ingress::is_below;
 use crate::kinds::{AnyDescendant, AnyRoute, Kind, ObjectSet};
 use crate::relations::{GUARD_KEYS, GUARD_KINDS, Protection, Relations};
@@ -71,7 +71,8 @@ impl<'a> Protected<'a> {
         GUARD_KINDS.iter().any(|kind| may_be(*kind, is_policy && has(CHECKS))) && !unread.only_audits()
             || may_be(Kind::BackendTlsPolicy, is_policy && has(&["validation"]))
             || may_be(Kind::BackendPolicy, is_policy) && may_have_tls(unread)
-            || may_be(Kind::TrafficPolicy, is_policy) && (bodies::may_restrict(unread) || caches::may_exempt(unread, self.objects))
+            || may_be(Kind::TrafficPolicy, is_policy)
+                && (bodies::may_restrict(unread) || models::may_be_set(unread) || caches::may_exempt(unread, self.objects))
             || is_route && self.needs_route(unread)
             || may_be(Kind::ListenerSet, has(&["parentRef"])) && (self.may_be_target(unread) || self.needs_listener_set(unread))
             || is_ingress && ingresses::may_be_protected(unread, self.objects)

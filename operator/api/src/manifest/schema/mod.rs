@@ -12,6 +12,7 @@ mod gateway;
 mod gateway_class;
 mod grpc_route;
 mod http_route;
+mod inference_pool;
 mod listener_set;
 pub(super) mod metadata;
 mod openapi;

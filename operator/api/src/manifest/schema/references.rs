@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::pattern::{DNS_LABEL, DNS_SUBDOMAIN, GROUP, HEADER_NAME, HOSTNAME, KIND};
+use super::pattern::{DNS_LABEL, DNS_SUBDOMAIN, GROUP, HEADER_NAME, HOSTNAME, KIND, LABEL_VALUE};
 use super::rules::{
     WithinField, distinct_parents, distinct_targets, unique_parents, unique_targets, violated,
 };
@@ -46,6 +46,13 @@ pub(super) fn precise_hostname() -> Schema {
 /// Returns the schema of the name of a header, a query parameter or a cookie.
 pub(super) fn header_name() -> Schema {
     string().min(1).max(256).pattern(&HEADER_NAME)
+}
+
+/// Returns the schema of the labels by which a backend selects pods.
+pub(super) fn pod_labels() -> Schema {
+    map(string().max(63).pattern(&LABEL_VALUE))
+        .max(64)
+        .rule("must have at least one label", |labels| violated(labels.entries().is_empty()))
 }
 
 /// Returns the schema of a reference to an object of the same namespace.

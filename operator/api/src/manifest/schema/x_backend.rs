@@ -3,11 +3,10 @@
 use serde_json::json;
 
 use super::metadata::malformed_keys;
-use super::pattern::LABEL_VALUE;
 use super::policies::backend_tls_policy::validation_fields;
-use super::references::{local_object, port, precise_hostname, secret};
+use super::references::{local_object, pod_labels, port, precise_hostname, secret};
 use super::rules::{WithinField, violated};
-use super::{Schema, list, map, object, optional, required, session, string, string_enum};
+use super::{Schema, list, object, optional, required, session, string_enum};
 use crate::manifest::tree::Node;
 
 pub(super) fn spec() -> Schema {
@@ -65,9 +64,7 @@ fn external_hostname() -> Schema {
 }
 
 fn endpoint_selector() -> Schema {
-    let labels = map(string().max(63).pattern(&LABEL_VALUE))
-        .max(64)
-        .rule("must have at least one label", |labels| violated(labels.entries().is_empty()))
+    let labels = pod_labels()
         .rule(
             "Label keys must be in the form of an optional DNS subdomain prefix not longer than 253 characters followed by a required name segment of up to 63 characters.",
             malformed_keys,

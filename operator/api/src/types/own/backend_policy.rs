@@ -21,15 +21,15 @@ use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference, UnknownF
     namespaced,
     status = "PolicyStatus",
     label("gateway.networking.k8s.io/policy", "Direct"),
-    doc = "Settings for Services, their ports, ServiceImports and XBackends: load balancing, health checks, limits, connections, a standby, the version of HTTP, and TLS without a CA.",
+    doc = "Settings for Services, their ports, ServiceImports, XBackends and InferencePools: load balancing, health checks, limits, connections, a standby, the version of HTTP, and TLS without a CA.",
     crates(kube_core = "kube_core"),
     printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name")
 )]
 #[serde(rename_all = "camelCase")]
 #[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::BACKEND_ENFORCE]))]
 pub struct BackendPolicySpec {
-    /// The Services, ServiceImports and XBackends that the policy applies to. `sectionName` is the name of a port, or its number
-    /// if no port has that name. Default: none.
+    /// The Services, ServiceImports, XBackends and InferencePools that the policy applies to. `sectionName` is the name of a port,
+    /// or its number if no port has that name. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "values::target_refs", extend("x-kubernetes-validations" = [rules::BACKEND_TARGETS]))]
     pub target_refs: Vec<PolicyTargetReference>,
@@ -42,7 +42,7 @@ pub struct BackendPolicySpec {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16), extend("x-kubernetes-list-type" = "set"))]
     pub enforce: Vec<BackendSetting>,
-    /// How an endpoint is chosen. Default: inherited, or else `LeastRequest`.
+    /// How an endpoint is chosen. Default: inherited, or else `Prefix` for an InferencePool and `LeastRequest` for others.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub load_balancing: Option<LoadBalancingSettings>,
     /// When an endpoint is taken out of service. Default: inherited, or else failing endpoints are ejected.
@@ -131,7 +131,8 @@ pub struct LoadBalancingSettings {
 }
 
 /// `LeastRequest` prefers endpoints with fewer requests in flight. `RoundRobin` takes them in turn. `ConsistentHash` sends
-/// requests with the same `hashOn` attributes to the same endpoint. Default: `LeastRequest`.
+/// requests with the same `hashOn` attributes to the same endpoint. `Prefix` prefers the model server that was sent the beginning
+/// of the prompt before, unless it is much busier than the others, and balances TCP and UDP by load. Default: `LeastRequest`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum BalancingAlgorithm {
     /// Fewer requests in flight
@@ -140,6 +141,8 @@ pub enum BalancingAlgorithm {
     RoundRobin,
     /// By a hash of the request
     ConsistentHash,
+    /// By the beginning of the prompt
+    Prefix,
 }
 
 /// When an endpoint is taken out of service.
@@ -272,7 +275,8 @@ pub struct BackendLimitSettings {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub connections: Option<u32>,
-    /// The most requests in flight. Default: no limit.
+    /// The most requests in flight. With the algorithm `Prefix` and `per: Endpoint`, the requests of all replicas of the Gateway
+    /// count together, and wait in one queue. Default: no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub requests: Option<u32>,

@@ -32,7 +32,7 @@ pub(crate) fn fields(kind: Kind) -> &'static [&'static str] {
         ],
         Kind::BackendPolicy => &["tls"],
         Kind::OwnFilter => &["backend.tls", "claims.jwt.audiences", "claims.jwt.types"],
-        Kind::TrafficPolicy => &["cache", "cache.maxObject", "requestBody"],
+        Kind::TrafficPolicy => &["cache", "cache.maxObject", "modelRouting", "requestBody"],
         _ => &[],
     }
 }

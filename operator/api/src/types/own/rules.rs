@@ -55,9 +55,10 @@ rules! {
         "exemptNamespaces needs the kind GatewayClass and at least one label";
     BACKEND_TARGETS = "self.all(t, (t.kind == 'Service' && (!has(t.group) || t.group == '')) || \
         (t.kind == 'ServiceImport' && (!has(t.group) || t.group == 'multicluster.x-k8s.io')) || \
-        (t.kind == 'XBackend' && (!has(t.group) || t.group == 'gateway.networking.x-k8s.io')))",
-        "a target must be a Service of the empty group, a ServiceImport of multicluster.x-k8s.io or an XBackend of \
-         gateway.networking.x-k8s.io";
+        (t.kind == 'XBackend' && (!has(t.group) || t.group == 'gateway.networking.x-k8s.io')) || \
+        (t.kind == 'InferencePool' && (!has(t.group) || t.group == 'inference.networking.k8s.io')))",
+        "a target must be a Service of the empty group, a ServiceImport of multicluster.x-k8s.io, an XBackend of \
+         gateway.networking.x-k8s.io or an InferencePool of inference.networking.k8s.io";
     LABEL_VALUES = "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)",
         "values must be set if operator is In or NotIn, and only then";
     TRAFFIC_ENFORCE = "!has(self.enforce) || self.enforce.all(f, (f == 'timeouts' && has(self.timeouts)) || \
@@ -65,8 +66,13 @@ rules! {
         (f == 'retry' && has(self.retry)) || (f == 'requestBody' && has(self.requestBody)) || \
         (f == 'requestBuffer' && has(self.requestBuffer)) || (f == 'compression' && has(self.compression)) || \
         (f == 'responseHeaders' && has(self.responseHeaders)) || (f == 'errorResponses' && has(self.errorResponses)) || \
-        (f == 'useClientProtocol' && has(self.useClientProtocol)) || (f == 'cache' && has(self.cache)))",
+        (f == 'useClientProtocol' && has(self.useClientProtocol)) || (f == 'cache' && has(self.cache)) || \
+        (f == 'modelRouting' && has(self.modelRouting)))",
         "enforce can only name settings that this policy sets";
+    MODELS_OF_LISTENERS = "!has(self.modelRouting) || \
+        !((has(self.targetRefs) && self.targetRefs.exists(t, t.kind in ['HTTPRoute', 'GRPCRoute'])) || \
+        (has(self.targetSelectors) && self.targetSelectors.exists(t, t.kind in ['HTTPRoute', 'GRPCRoute'])))",
+        "modelRouting applies before a route is selected: target a GatewayClass, a Gateway or a ListenerSet";
     BACKEND_ENFORCE = "!has(self.enforce) || self.enforce.all(f, (f == 'loadBalancing' && has(self.loadBalancing)) || \
         (f == 'health' && has(self.health)) || (f == 'limits' && has(self.limits)) || \
         (f == 'connection' && has(self.connection)) || (f == 'tls' && has(self.tls)) || \

@@ -10,6 +10,7 @@ use super::{
     BalancingSettings, BodyVariant, ComputedHeaderSettings, NamedValue, StatusCodes, TargetSelector, rules,
     values,
 };
+use crate::pattern::PATH_PREFIX;
 use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference, Quantity, UnknownFields};
 
 /// Settings for HTTP requests. Each setting is inherited as a whole, and the policy at the lowest level that sets it decides.
@@ -25,12 +26,12 @@ use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference, Quantity
     namespaced,
     status = "PolicyStatus",
     label("gateway.networking.k8s.io/policy", "Inherited"),
-    doc = "Settings for the HTTP requests of Gateways, listeners, ListenerSets, routes and rules: timeouts, retries, body limits, compression, caching, response headers and error responses.",
+    doc = "Settings for the HTTP requests of Gateways, listeners, ListenerSets, routes and rules: timeouts, retries, body limits, compression, caching, response headers, error responses and routing by model.",
     crates(kube_core = "kube_core"),
     printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name")
 )]
 #[serde(rename_all = "camelCase")]
-#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::ONLY_CLASSES, rules::TRAFFIC_ENFORCE]))]
+#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::ONLY_CLASSES, rules::TRAFFIC_ENFORCE, rules::MODELS_OF_LISTENERS]))]
 pub struct TrafficPolicySpec {
     /// The GatewayClasses, Gateways, ListenerSets, HTTPRoutes and GRPCRoutes that the policy applies to. `sectionName` names a
     /// listener or a rule. Default: none.
@@ -81,6 +82,10 @@ pub struct TrafficPolicySpec {
     /// Default: inherited, or else off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cache: Option<CacheSettings>,
+    /// Lets rules match the `model` of a JSON body as the header `X-Gateway-Model-Name`. Every request of the listener loses the
+    /// header that its client has sent. A policy with this setting cannot target routes. Default: inherited, or else off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub model_routing: Option<ModelRoutingSettings>,
     /// Fields of a newer API.
     #[serde(flatten)]
     #[schemars(skip)]
@@ -111,6 +116,30 @@ pub enum TrafficSetting {
     UseClientProtocol,
     /// `cache`
     Cache,
+    /// `modelRouting`
+    ModelRouting,
+}
+
+/// Routing by the model that a request body names.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ModelRoutingSettings {
+    /// The path prefixes, such as `/v1`, under which a body has to be JSON with a `model`. They match whole segments. Other bodies
+    /// there get 400, 413 or 415.
+    #[schemars(schema_with = "values::path_prefixes")]
+    pub paths: Vec<String>,
+}
+
+impl ModelRoutingSettings {
+    /// Returns what replaces an invalid setting: it covers all paths that the setting may have meant.
+    pub fn everywhere() -> Self {
+        Self { paths: vec!["/".into()] }
+    }
+
+    /// Returns whether there are paths, and each is a prefix of normalized paths.
+    pub fn is_valid(&self) -> bool {
+        !self.paths.is_empty() && self.paths.iter().all(|path| PATH_PREFIX.is_match(path))
+    }
 }
 
 /// Timeouts. `0s` disables one.

@@ -28,6 +28,7 @@ schemas! {
     hostnames(_) = with("minItems", 1, list(text(&pattern::HOSTNAME, 253), 16));
     authority(_) = text(&pattern::AUTHORITY, 259);
     request_target(_) = text(&pattern::REQUEST_TARGET, 1024);
+    path_prefixes(_) = with("minItems", 1, list(text(&pattern::PATH_PREFIX, 1024), 16));
     location(_) = text(&pattern::LOCATION, 4096);
     sign_in_url(_) = text(&pattern::SIGN_IN_URL, 4096);
     auth_method(_) = json_schema!({ "type": "string", "enum": ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE"] });

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Condition, ParentReference, SectionName, UnknownFields};
+use super::{Condition, ParentReference, ParentStatus, RouteStatus, SectionName, UnknownFields};
 use crate::kind::Kind;
 
 /// The target of a policy: an object in the policy's own namespace, or a GatewayClass.
@@ -66,12 +66,25 @@ impl PolicyTargetReference {
     }
 }
 
-/// `status` of all policies.
+/// `status` of all policies. That of an InferencePool is read into it too, although it has the field names of a route's status
+/// and may lack the controller's name. It is written as a [`RouteStatus`].
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PolicyStatus {
     /// One entry for each ancestor and controller, at most [`MAX_ANCESTORS`].
+    #[serde(alias = "parents")]
     pub ancestors: Vec<AncestorStatus>,
+}
+
+impl From<PolicyStatus> for RouteStatus {
+    fn from(status: PolicyStatus) -> Self {
+        let parent = |AncestorStatus { ancestor_ref, controller_name, conditions }| ParentStatus {
+            parent_ref: ancestor_ref,
+            controller_name,
+            conditions,
+        };
+        Self { parents: status.ancestors.into_iter().map(parent).collect() }
+    }
 }
 
 /// The most entries that the API server accepts in the status of a policy.
@@ -82,9 +95,12 @@ pub const MAX_ANCESTORS: usize = 16;
 #[serde(rename_all = "camelCase")]
 pub struct AncestorStatus {
     /// The ancestor, with its namespace set.
+    #[serde(alias = "parentRef")]
     pub ancestor_ref: ParentReference,
     /// The name of the controller.
+    #[serde(default)]
     pub controller_name: String,
     /// The conditions `Accepted` and `ResolvedRefs`.
+    #[serde(default)]
     pub conditions: Vec<Condition>,
 }

@@ -32,12 +32,14 @@ const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
         violated(needs_values != has_items(requirement, "values")).within("values")
     }),
     (cel::TRAFFIC_ENFORCE, enforced_but_not_set),
+    (cel::MODELS_OF_LISTENERS, |spec| {
+        violated(spec.has("modelRouting") && targets_any(spec, &[Kind::HttpRoute, Kind::GrpcRoute]))
+            .within("modelRouting")
+    }),
     (cel::BACKEND_ENFORCE, enforced_but_not_set),
     (cel::ACCESS_TARGETS, |targets| other_targets(targets, &AccessPolicySpec::TARGET_KINDS)),
     (cel::ONLY_ADDRESSES, |spec| {
-        let mut targets = spec.items("targetRefs").iter().chain(spec.items("targetSelectors"));
-        let is_layer4 =
-            targets.any(|it| matches!(it.text("kind"), Some("TCPRoute" | "TLSRoute" | "UDPRoute")));
+        let is_layer4 = targets_any(spec, &[Kind::TcpRoute, Kind::TlsRoute, Kind::UdpRoute]);
         violated(is_layer4 && count(spec, &["csrf", "authentication", "authorization", "external"]) > 0)
     }),
     (cel::HAS_CONDITION, |request| violated(!has_condition(request))),
@@ -182,6 +184,12 @@ fn other_targets(targets: &Node, supported: &[Kind]) -> Vec<RelativePath> {
                 && target.text("group").is_none_or(|it| it == kind.group())
         })
     })
+}
+
+/// Returns whether a policy names or selects an object of one of these kinds.
+fn targets_any(spec: &Node, kinds: &[Kind]) -> bool {
+    let mut targets = spec.items("targetRefs").iter().chain(spec.items("targetSelectors"));
+    targets.any(|target| kinds.iter().any(|kind| target.text("kind") == Some(kind.as_str())))
 }
 
 fn enforced_but_not_set(spec: &Node) -> Vec<RelativePath> {
