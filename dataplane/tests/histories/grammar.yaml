@@ -329,6 +329,7 @@ notGenerated:
       .claimsToHeaders, jwt.algorithms, jwt.forwardCredential, jwt.from, keys.secretRef, oidc.forward, session.secretRef,
       balancing.sessionCookie, external.alternative]
   it only changes the text of a message to the identity provider: [.clientSecretRef, oidc.parameters]
+  its own tests cover the reading of models: [.modelRouting]
   the browser does not log out: [paths.logout, paths.afterLogout]
   it is decided within a TLS handshake: [anyOf.clientCertificate, tls.fingerprints, provider.caCertificateRef]
   it waits only for a password hash, which a history cannot hold back: [anyOf.basic]

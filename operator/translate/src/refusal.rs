@@ -50,6 +50,8 @@ names! {
         InvalidCACertificateRef,
         InvalidCertificateRef,
         InvalidClientCertificateRef,
+        /// The picker of an InferencePool cannot be used.
+        InvalidExtensionRef,
         InvalidKind,
         InvalidListenerFilter,
         InvalidListenerFilterRef,

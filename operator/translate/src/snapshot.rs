@@ -32,8 +32,8 @@ pub struct Snapshot {
     pub settings: Settings,
     /// The state that the cluster and the data planes report.
     pub observed: Observed,
-    /// Why the Service that finds the pods of an XBackend cannot be made, by XBackend.
-    pub obstacles: BTreeMap<ObjectKey, String>,
+    /// Why the Service that finds the pods of an XBackend or an InferencePool cannot be made, by its owner.
+    pub obstacles: BTreeMap<ObjectRef, String>,
     /// The last usable content of the ConfigMap keys that hold response bodies, which is served if a key is gone: see
     /// [`LastGood`](crate::LastGood).
     pub last_good: LastContents,

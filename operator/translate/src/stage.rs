@@ -9,6 +9,7 @@ use std::sync::Arc;
 use postern_config::ObjectKey;
 
 use crate::inputs::{Changes, Input, Inputs, Memo};
+use crate::kinds::ObjectRef;
 use crate::notes::Note;
 use crate::snapshot::{Observed, Snapshot};
 use crate::translation::Translation;
@@ -68,8 +69,8 @@ pub(crate) struct Context<'a> {
     pub(crate) changes: Changes,
     /// What the cluster and the data planes report. Reads are not recorded, so only statuses may depend on it.
     pub(crate) observed: &'a Observed,
-    /// Why the Services of some XBackends cannot be created. Reading this field records no dependency.
-    pub(crate) obstacles: &'a BTreeMap<ObjectKey, String>,
+    /// Why the Services of some XBackends and InferencePools cannot be created. Reading this field records no dependency.
+    pub(crate) obstacles: &'a BTreeMap<ObjectRef, String>,
     /// The output, which the stages fill in. It starts empty, except for the parts that are carried over from the previous
     /// translation: the notes, the risks, the statuses of policies and XBackends, and the generations of policies. A stage that
     /// drops a cached result has to remove that result's entries from those parts.

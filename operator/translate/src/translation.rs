@@ -29,8 +29,8 @@ pub struct Translation {
     /// The generations of the policies that each Gateway's configuration is made of. Their statuses wait until data planes
     /// acknowledge these.
     pub policy_generations: SharedMap<ObjectKey, PolicyGenerations>,
-    /// The Services that find the pods of XBackends, by XBackend. Empty without a cluster.
-    pub pod_selectors: BTreeMap<ObjectKey, Arc<Service>>,
+    /// The Services that find the pods of XBackends and InferencePools, by their owners. Empty without a cluster.
+    pub pod_selectors: BTreeMap<ObjectRef, Arc<Service>>,
     /// The statuses that we want, in full: an object that is not here has no status of ours.
     pub statuses: Statuses,
     /// The warnings about objects that no status can report.

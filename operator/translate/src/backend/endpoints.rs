@@ -25,6 +25,15 @@ pub(crate) struct Reach {
 }
 
 impl Reach {
+    /// Adds the zone hints of further endpoints.
+    pub(super) fn add_zones(&mut self, other: Self) {
+        for (zone, endpoints) in other.zones {
+            let all = self.zones.entry(zone).or_default();
+            all.extend(endpoints);
+            all.sort_unstable();
+        }
+    }
+
     /// Returns the cluster IPs as the endpoints of a backend, and how to choose among them; `None` if there are none.
     pub(crate) fn by_cluster_ip(&self) -> Option<(Vec<SocketAddr>, Balancing)> {
         let family = IpFamily::of(self.cluster_ips.first()?);

@@ -1,7 +1,9 @@
-//! Follows a backendRef to an XBackend, or to a port of a Service or a ServiceImport.
+//! Follows a backendRef to an XBackend, an InferencePool, or a port of a Service or a ServiceImport.
 
 pub(crate) mod aliases;
+pub(crate) mod destination;
 pub(crate) mod endpoints;
+pub(crate) mod pools;
 pub(crate) mod services;
 pub(crate) mod session_persistence;
 pub(crate) mod tls;

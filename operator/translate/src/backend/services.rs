@@ -7,7 +7,7 @@ use k8s_openapi::api::core::v1::ServicePort;
 use postern_api::types::{ObjectReference, Service, ServiceImport};
 use postern_config::{BackendKey, BackendKind, IpFamily, ObjectKey, Port, Transport};
 
-use super::aliases;
+use super::{aliases, pools};
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
 use crate::kinds::Kind;
@@ -26,7 +26,7 @@ pub(crate) struct ServiceView<'a> {
 }
 
 impl<'a> ServiceView<'a> {
-    /// Looks up a Service or a ServiceImport. Returns `None` if it does not exist, and for an XBackend.
+    /// Looks up a Service or a ServiceImport. Returns `None` if it does not exist, and for other kinds.
     pub(crate) fn get(inputs: &Inputs<'a>, kind: BackendKind, key: &ObjectKey) -> Option<Self> {
         match kind {
             BackendKind::Service => {
@@ -46,8 +46,13 @@ impl<'a> ServiceView<'a> {
                 ip_families: &spec.ip_families,
                 external_name: None,
             }),
-            BackendKind::XBackend => None,
+            BackendKind::XBackend | BackendKind::InferencePool => None,
         }
+    }
+
+    /// Returns whether the Service is of type ExternalName.
+    pub(super) fn is_alias(&self) -> bool {
+        self.external_name.is_some()
     }
 
     /// Returns the port with this number and transport.
@@ -99,10 +104,15 @@ pub(super) fn resolve<'a>(
     transport: Transport,
 ) -> Result<(BackendKey, Cow<'a, ServicePort>), Refusal> {
     let ObjectReference { group, kind, name, .. } = reference;
+    if pools::is_named(reference) {
+        return Err(Reason::InvalidKind.because(format!(
+            "the backend `{name}` is an InferencePool, which only the backendRefs of HTTPRoutes and GRPCRoutes can name: use a Service"
+        )));
+    }
     let kinds = [BackendKind::Service, BackendKind::ServiceImport].map(|it| (it, Kind::from(it)));
     let Some((kind, target)) = kinds.into_iter().find(|(_, it)| it.is_named(group, kind)) else {
         return Err(Reason::InvalidKind.because(format!(
-            "the backend `{name}` has the kind `{kind}` and the group `{group}`: only core Services, ServiceImports and XBackends are supported"
+            "the backend `{name}` has the kind `{kind}` and the group `{group}`: only core Services, ServiceImports, XBackends and InferencePools are supported"
         )));
     };
     let object = ObjectKey::new(reference.namespace.as_deref().unwrap_or(from.namespace), name.as_str());

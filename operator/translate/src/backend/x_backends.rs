@@ -3,74 +3,25 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use postern_api::kinds;
 use postern_api::types::{
-    Service, XBackend, XBackendProtocol, XBackendSpec, XBackendTls, XBackendTlsMode, XBackendType,
+    XBackend, XBackendProtocol, XBackendSpec, XBackendTls, XBackendTlsMode, XBackendType,
 };
 use postern_config::destination::{address_of_name, is_allowed, pod_of_name};
-use postern_config::{
-    Backend, BackendKind, BackendTls, CertificateKey, ExternalHostname, Hostname, ObjectKey, Transport,
-};
+use postern_config::{Backend, BackendTls, ExternalHostname, Hostname, ObjectKey};
 
-use super::endpoints::{self, NamedPod, Reach};
+use super::destination::{Destination, pod_selector};
+use super::endpoints::NamedPod;
 use super::session_persistence;
+use crate::backend;
 use crate::inputs::grants::Referrer;
 use crate::inputs::{Inputs, Memo};
 use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal, unsupported};
 use crate::stage::{Context, OfObject};
-use crate::tls::authorities::{Authorities, Found};
-use crate::tls::certificates::Pair;
 use crate::tls::{authorities, certificates};
-use crate::{backend, workload};
 
 /// The translated XBackends, by name.
 pub(crate) type Destinations = Memo<ObjectKey, Destination>;
-
-/// A translated XBackend.
-#[derive(Debug, Default)]
-pub(crate) struct Destination {
-    /// The backend as data planes get it, before the addresses of its pods are added. An invalid XBackend has no address at all.
-    backend: Arc<Backend>,
-    /// The Service that selects the XBackend's pods. It stays despite other errors, so the endpoints are ready after a fix.
-    pub(crate) pod_selector: Option<Arc<Service>>,
-    /// The pod that an Ingress names by its cluster DNS name. Translation resolves it, because data planes do not.
-    pod: Option<NamedPod>,
-    /// Why the XBackend cannot be honored.
-    pub(crate) refusal: Option<Refusal>,
-    /// Why a reference of the XBackend cannot be resolved.
-    pub(crate) unresolved: Option<Refusal>,
-    /// The CAs that the XBackend names.
-    authorities: Authorities,
-    /// The client certificate that Gateways present to the backend.
-    pub(crate) client_certificate: Option<(CertificateKey, Pair)>,
-}
-
-impl Destination {
-    /// Returns the backend with the addresses of the XBackend's pods, if it has any, and the zone hints of those addresses.
-    pub(crate) fn backend(&self, inputs: &Inputs<'_>) -> (Arc<Backend>, Reach) {
-        if let Some(pod) = self.pod.as_ref().filter(|_| self.refusal.is_none()) {
-            let backend = Backend { endpoints: pod.endpoints(inputs), ..Backend::clone(&self.backend) };
-            return (Arc::new(backend), Reach::default());
-        }
-        let Some(service) = self.pod_selector.as_ref().filter(|_| self.refusal.is_none()) else {
-            return (self.backend.clone(), Reach::default());
-        };
-        let service = kinds::key(&service.metadata);
-        let (endpoints, reach) = endpoints::of_port(inputs, BackendKind::Service, &service, |slice| {
-            endpoints::slice_port(slice, "", Transport::Tcp)
-        });
-        (Arc::new(Backend { endpoints, ..Backend::clone(&self.backend) }), reach)
-    }
-
-    /// Returns the CAs and the client certificate that the XBackend refers to.
-    pub(crate) fn references(&self) -> (&[Found], Option<&(CertificateKey, Pair)>) {
-        match self.backend.tls {
-            Some(_) => (&self.authorities.found, self.client_certificate.as_ref()),
-            None => (&[], None),
-        }
-    }
-}
 
 impl OfObject for Destination {
     type Object = XBackend;
@@ -84,7 +35,8 @@ impl OfObject for Destination {
         let backend = check(spec).and_then(|()| {
             let mut backend = Backend::default();
             if spec.kind == XBackendType::EndpointSelector {
-                destination.pod_selector = Some(pod_selector(inputs, object)?);
+                port(spec)?;
+                destination.pod_selector = Some(pod_selector(inputs, object, "endpointSelector")?);
                 let name = format!("{}/{key}", Kind::XBackend);
                 let wanted = spec.session_persistence.as_ref();
                 backend.session_persistence =
@@ -102,12 +54,7 @@ impl OfObject for Destination {
             backend.tls = tls.map(|tls| self::tls(inputs, from, tls, &mut destination)).transpose()?;
             Ok(backend)
         });
-        let backend = backend.unwrap_or_else(|refusal| {
-            let fault = Some((&refusal).into());
-            destination.refusal = Some(refusal);
-            Backend { fault, ..Backend::default() }
-        });
-        Self { backend: Arc::new(backend), ..destination }
+        destination.with(backend)
     }
 }
 
@@ -180,28 +127,6 @@ fn port(spec: &XBackendSpec) -> Result<u16, Refusal> {
     match spec.port.number {
         Some(port @ 1..) => Ok(port),
         _ => unsupported("`port.number` is missing: add it"),
-    }
-}
-
-/// Returns the Service that the operator creates to find the XBackend's pods. Fails if an unrelated Service already has that
-/// name, since its endpoints would be the wrong ones.
-fn pod_selector(inputs: &Inputs<'_>, object: &XBackend) -> Result<Arc<Service>, Refusal> {
-    port(&object.spec)?;
-    let Some(service) = workload::pod_selector(inputs.settings, object) else {
-        return unsupported("`endpointSelector.matchLabels` selects no pods: add a label");
-    };
-    let key = kinds::key(&service.metadata);
-    // The operator adopts a Service of its own that has lost its owner reference.
-    let is_ours = |present: &Service| {
-        workload::is_of(&present.metadata, object)
-            || workload::orphans::orphaned_by(&present.metadata) == Some(&*inputs.settings.controller_name)
-    };
-    match inputs.object::<Service>(&key) {
-        Some(present) if !is_ours(present) => Err(Reason::Invalid.because(format!(
-            "this XBackend needs to create Service `{key}` to select its pods, but a Service of that name already exists and \
-             does not belong to this XBackend: delete it"
-        ))),
-        _ => Ok(Arc::new(service)),
     }
 }
 

@@ -3,8 +3,8 @@
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_api::kinds::{Kind, ObjectSet};
 use postern_api::types::{
-    Gateway, GrpcRoute, HttpRoute, LabelOperator, LabelRequirement, ListenerSet, Service, ServiceImport,
-    TargetSelector, TcpRoute, TlsRoute, UdpRoute, XBackend,
+    Gateway, GrpcRoute, HttpRoute, InferencePool, LabelOperator, LabelRequirement, ListenerSet, Service,
+    ServiceImport, TargetSelector, TcpRoute, TlsRoute, UdpRoute, XBackend,
 };
 use postern_config::{ObjectKey, RouteKind};
 
@@ -66,6 +66,7 @@ impl Selectable {
             ObjectKind::Service => Self::of::<Service>(),
             ObjectKind::ServiceImport => Self::of::<ServiceImport>(),
             ObjectKind::XBackend => Self::of::<XBackend>(),
+            ObjectKind::InferencePool => Self::of::<InferencePool>(),
         }
     }
 

@@ -25,6 +25,8 @@ pub(crate) enum ObjectKind {
     ServiceImport,
     /// An XBackend, which has no sections.
     XBackend,
+    /// An InferencePool, which has no sections.
+    InferencePool,
 }
 
 impl From<BackendKind> for ObjectKind {
@@ -33,6 +35,7 @@ impl From<BackendKind> for ObjectKind {
             BackendKind::Service => Self::Service,
             BackendKind::ServiceImport => Self::ServiceImport,
             BackendKind::XBackend => Self::XBackend,
+            BackendKind::InferencePool => Self::InferencePool,
         }
     }
 }
@@ -40,14 +43,20 @@ impl From<BackendKind> for ObjectKind {
 impl ObjectKind {
     /// Returns all kinds that policies can target.
     pub(super) fn all() -> impl Iterator<Item = Self> {
-        let others = [Self::Gateway, Self::ListenerSet, Self::Service, Self::ServiceImport, Self::XBackend];
+        let others = [
+            Self::Gateway,
+            Self::ListenerSet,
+            Self::Service,
+            Self::ServiceImport,
+            Self::XBackend,
+            Self::InferencePool,
+        ];
         others.into_iter().chain(RouteKind::ALL.iter().copied().map(Self::Route))
     }
 
     /// Returns the matching [`BackendKind`], if this is a kind of backend.
     pub(crate) fn backend(self) -> Option<BackendKind> {
-        let all = [BackendKind::Service, BackendKind::ServiceImport, BackendKind::XBackend];
-        all.into_iter().find(|kind| Self::from(*kind) == self)
+        BackendKind::ALL.iter().copied().find(|kind| Self::from(*kind) == self)
     }
 
     /// Returns the matching [`Kind`].
@@ -59,6 +68,7 @@ impl ObjectKind {
             Self::Service => Kind::Service,
             Self::ServiceImport => Kind::ServiceImport,
             Self::XBackend => Kind::XBackend,
+            Self::InferencePool => Kind::InferencePool,
         }
     }
 
@@ -68,7 +78,7 @@ impl ObjectKind {
             Self::Gateway | Self::ListenerSet => "listener",
             Self::Route(_) => "rule",
             Self::Service | Self::ServiceImport => "port",
-            Self::XBackend => "section",
+            Self::XBackend | Self::InferencePool => "section",
         }
     }
 }

@@ -24,10 +24,11 @@ pub(super) struct Assembly {
     base: Arc<Config>,
     /// How many references there are to each backend.
     backends: BTreeMap<BackendKey, usize>,
-    /// The standby (the `fallback` of a BackendPolicy) of each referenced backend that has one.
-    fallbacks: BTreeMap<BackendKey, BackendKey>,
-    /// For each fallback backend, the number of backends that fail over to it.
-    standbys: BTreeMap<BackendKey, usize>,
+    /// The indirect backends of each referenced backend that has any: its standby (the `fallback` of a BackendPolicy) and its
+    /// picker.
+    indirect_of: BTreeMap<BackendKey, Vec<BackendKey>>,
+    /// For each indirect backend, the number of backends that need it.
+    indirect: BTreeMap<BackendKey, usize>,
     /// The routes of each listener that is dedicated to one host, in order.
     host_listeners: BTreeMap<ListenerName, Vec<RouteName>>,
     /// The certificates and CAs that the hosts' listeners and the backends need.
@@ -59,7 +60,7 @@ impl Assembly {
         self.config =
             Config { routes, layer4_routes, backends, balancing, backend_settings, ..Config::clone(&base) };
         // Backends depend on the parameters and the client certificate of the Gateway.
-        self.outdated.backends.extend(self.backends.keys().chain(self.standbys.keys()).cloned());
+        self.outdated.backends.extend(self.backends.keys().chain(self.indirect.keys()).cloned());
         (self.outdated.credentials, self.outdated.listener_policies) = (true, true);
     }
 
@@ -147,26 +148,26 @@ impl Assembly {
 
     /// Returns whether the data planes need a backend.
     pub(super) fn needs(&self, key: &BackendKey) -> bool {
-        self.backends.contains_key(key) || self.standbys.contains_key(key)
+        self.backends.contains_key(key) || self.indirect.contains_key(key)
     }
 
-    /// Returns whether the data planes need a backend only as the fallback of others.
+    /// Returns whether the data planes need a backend only as the fallback or the picker of others.
     pub(super) fn is_only_standby(&self, key: &BackendKey) -> bool {
-        self.standbys.contains_key(key) && !self.backends.contains_key(key)
+        self.indirect.contains_key(key) && !self.backends.contains_key(key)
     }
 
-    /// Updates which fallback each outdated backend has. Returns the fallbacks that have gained or lost a backend.
-    pub(super) fn follow_fallbacks(&mut self, backends: &ServedBackends) -> Vec<BackendKey> {
+    /// Updates which indirect backends each outdated backend has. Returns those that have gained or lost a backend.
+    pub(super) fn follow_indirect(&mut self, backends: &ServedBackends) -> Vec<BackendKey> {
         let mut changed = Vec::new();
         for key in &self.outdated.backends {
             let referred = backends.peek(key).filter(|_| self.backends.contains_key(key));
-            let new = referred.and_then(|backend| backend.standby());
-            if new != self.fallbacks.get(key) {
-                let old = self.fallbacks.remove(key);
-                self.fallbacks.extend(new.map(|standby| (key.clone(), standby.clone())));
-                recount(&mut self.standbys, Vec::from_iter(&old), Vec::from_iter(new));
-                changed.extend(old.into_iter().chain(new.cloned()));
+            let new = referred.map(|backend| backend.indirect()).unwrap_or_default();
+            let old = self.indirect_of.remove(key).unwrap_or_default();
+            if new != old {
+                recount(&mut self.indirect, Vec::from_iter(&old), Vec::from_iter(&new));
+                changed.extend(old.into_iter().chain(new.iter().cloned()));
             }
+            self.indirect_of.extend((!new.is_empty()).then(|| (key.clone(), new)));
         }
         self.outdated.backends.extend(changed.iter().cloned());
         changed

@@ -277,7 +277,10 @@ impl Outdated {
                         all.entry(gateway.clone()).or_default().routes.insert(name.clone());
                     }
                 }
-                ObjectKind::Service | ObjectKind::ServiceImport | ObjectKind::XBackend => {}
+                ObjectKind::Service
+                | ObjectKind::ServiceImport
+                | ObjectKind::XBackend
+                | ObjectKind::InferencePool => {}
             }
         }
         all

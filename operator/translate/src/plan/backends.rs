@@ -1,4 +1,4 @@
-//! Backends as data planes get them: their endpoints, with the settings of policies and XBackends.
+//! Backends as data planes get them: their endpoints, with the settings of policies, XBackends and InferencePools.
 
 use std::sync::Arc;
 
@@ -10,8 +10,8 @@ use postern_config::{
     Fallback, LeafCheck, LoadBalancing, ObjectKey, Resource,
 };
 
+use crate::backend::destination::{Destination, failing};
 use crate::backend::endpoints::{self, Reach};
-use crate::backend::x_backends::Destinations;
 use crate::filters::own::OwnFilters;
 use crate::filters::own::backend::FilterTls;
 use crate::gateway::OurGateway;
@@ -64,9 +64,9 @@ pub(crate) enum StandbyFlaw {
 
 impl<'c> Standby<'c> {
     /// Finds the `fallback` of a backend; `None` if it has none, if the reference cannot be followed, or if the backend fails
-    /// closed.
+    /// closed or is a picker.
     pub(crate) fn of(context: &'c Context<'_>, key: &BackendKey) -> Option<Self> {
-        let policy = policy::backend::fallback_policy(&context.inputs, key)?;
+        let policy = policy::backend::fallback_policy(&context.inputs, key).filter(|_| !key.is_picker())?;
         let fallback = policy::backend::fallback(&context.inputs, policy)?.ok()?;
         // Endpoints are left out, so that a change of a fallback's pods does not invalidate all backends that fail over to it.
         let bare = |key: &BackendKey| Some(ServedBackend::alone(context, key, Default::default)?.backend);
@@ -108,7 +108,7 @@ pub(crate) struct AtGateway {
 }
 
 impl ServedBackend {
-    /// Resolves a backend that a route or a listener refers to; `None` for an XBackend that is gone.
+    /// Resolves a backend that a route or a listener refers to; `None` for an XBackend or an InferencePool that is gone.
     pub(crate) fn new(context: &Context<'_>, key: &BackendKey) -> Option<Self> {
         let mut served = Self::alone(context, key, || endpoints::of_backend(&context.inputs, key))?;
         // A fallback backend with invalid settings stays in the configuration, so that the object with the mistake gets a status.
@@ -125,9 +125,10 @@ impl ServedBackend {
         Some(served)
     }
 
-    /// Returns the backend that this one fails over to.
-    pub(crate) fn standby(&self) -> Option<&BackendKey> {
-        Some(&self.with_fallback.as_ref()?.fallback.as_ref()?.backend)
+    /// Returns the backends that data planes need for this one: its standby and its picker. They need no further ones.
+    pub(crate) fn indirect(&self) -> Vec<BackendKey> {
+        let standby = self.with_fallback.iter().flat_map(|settings| &settings.fallback).map(|it| &it.backend);
+        standby.chain(self.backend.picker.iter().map(|picker| &picker.backend)).cloned().collect()
     }
 
     /// Returns the settings of the backend's BackendPolicies. A backend that is only used as the fallback of others gets no
@@ -156,7 +157,7 @@ impl ServedBackend {
         key: &BackendKey,
         endpoints: impl FnOnce() -> (Backend, Reach),
     ) -> Option<Self> {
-        let Some(name) = key.filter.as_deref() else {
+        let Some(name) = key.filter.as_deref().filter(|_| !key.is_picker()) else {
             return Self::unfiltered(context, key, endpoints, true);
         };
         let filter = context.results::<OwnFilters>().get(&context.inputs, name)?.backend.as_ref()?;
@@ -227,12 +228,19 @@ impl ServedBackend {
         applies_tls: bool,
     ) -> Option<Self> {
         let inputs = &context.inputs;
-        let settings = policy::backend::settings(inputs, key).map(Arc::new);
+        let mut settings = policy::backend::settings(inputs, key);
+        // A pool with a picker needs an algorithm too, because the picker may fail open.
+        if key.kind == BackendKind::InferencePool {
+            let by_prefix = LoadBalancing { algorithm: Algorithm::Prefix, ..LoadBalancing::default() };
+            settings.get_or_insert_default().load_balancing.get_or_insert(by_prefix);
+        }
+        let settings = settings.map(Arc::new);
         let without_ca =
             policy::backend::tls::decided(inputs, key).filter(|_| applies_tls).map(|(_, tls)| tls);
         let without_ca = without_ca.or_else(|| policy::backend::tls::misdirected(inputs, key).map(Err));
-        if key.kind == BackendKind::XBackend {
-            let destination = context.results::<Destinations>().get(inputs, &key.object)?;
+        let without_ca = without_ca.or_else(|| policy::backend::tls::of_picker(inputs, key));
+        if key.kind.selects_pods() {
+            let destination = Destination::of(context, key.kind, &key.object)?;
             let (authorities, certificate) = destination.references();
             let (mut backend, mut reach) = destination.backend(inputs);
             if let Some(tls) = without_ca.as_ref().filter(|_| backend.fault.is_none()) {
@@ -272,7 +280,10 @@ impl ServedBackend {
         if self.backend.tls.as_ref().is_some_and(|tls| tls.verify == Some(LeafCheck::None))
             && let Some(refusal) = policy::backend::tls::forbidden(gateway.backends)
         {
-            let backend = Arc::new(Backend { fault: Some((&refusal).into()), ..Backend::default() });
+            let of_picker = "the picker's certificate is not verified, which `backends.unverifiedTLS` in the parameters of the \
+                             Gateway or its class forbids: give the picker's Service a BackendTLSPolicy";
+            let refusal = if key.is_picker() { refusal.reason.because(of_picker) } else { refusal };
+            let backend = Arc::new(failing(&refusal));
             return AtGateway { backend, balancing: None, credentials: Vec::new() };
         }
         let (mut backend, balancing) = self.reached(gateway.backends);
@@ -314,6 +325,6 @@ fn with_tls(backend: Backend, tls: Option<&Result<BackendTls, Refusal>>) -> Back
     match tls {
         None => backend,
         Some(Ok(tls)) => Backend { tls: Some(tls.clone()), ..backend },
-        Some(Err(refusal)) => Backend { fault: Some(refusal.into()), ..Backend::default() },
+        Some(Err(refusal)) => failing(refusal),
     }
 }

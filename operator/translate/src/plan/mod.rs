@@ -113,13 +113,13 @@ impl Plans {
         let mut referred = self.refresh_backends(context, &context.changes, &mut outdated, |assembly, _| {
             assembly.outdated_backends()
         });
-        // A second pass resolves the fallback backends, which are known only once the first pass has resolved the backends that
-        // fail over to them. It gets no changes, because the first pass has refreshed all cached backends.
+        // A second pass resolves standbys and pickers, which are known only once the first pass has resolved the backends that
+        // need them. It gets no changes, because the first pass has refreshed all cached backends.
         referred.extend(self.refresh_backends(
             context,
             &Changes::default(),
             &mut outdated,
-            Assembly::follow_fallbacks,
+            Assembly::follow_indirect,
         ));
         for key in outdated {
             let previous = self.of_gateways.remove(&key);

@@ -39,7 +39,9 @@ impl<'s> Scope<'s> {
     /// Returns the scope of a backend of either transport. No policy covers a Service port that is missing.
     pub(crate) fn port(inputs: &'s Inputs<'_>, key: &BackendKey) -> Self {
         match key.kind {
-            BackendKind::XBackend => Self::default().then(ObjectKind::XBackend, &key.object, None),
+            BackendKind::XBackend | BackendKind::InferencePool => {
+                Self::default().then(key.kind.into(), &key.object, None)
+            }
             BackendKind::Service | BackendKind::ServiceImport => {
                 match backend::services::port_name(inputs, key) {
                     Some(port) => Self::default().then(key.kind.into(), &key.object, Some(port)),

@@ -2,7 +2,9 @@
 
 use postern_api::kinds::RouteObject;
 use postern_api::relations::CLASS_POLICY_KINDS;
-use postern_api::types::{Gateway, Listener, ListenerSet, PolicyTargetReference, TargetSelector, XBackend};
+use postern_api::types::{
+    Gateway, InferencePool, Listener, ListenerSet, PolicyTargetReference, TargetSelector, XBackend,
+};
 use postern_config::{Port, RouteName, Transport};
 
 use super::Policy;
@@ -24,6 +26,7 @@ pub(super) fn sections<'a, P: Policy>(inputs: &Inputs<'a>, target: &Target) -> O
             ServiceView::get(inputs, target.kind.backend()?, key)?.port_names(P::COVERS_UDP)
         }
         ObjectKind::XBackend => inputs.get::<XBackend>(key).map(|_| Vec::new())?,
+        ObjectKind::InferencePool => inputs.get::<InferencePool>(key).map(|_| Vec::new())?,
     };
     sections.retain(|name| !name.is_empty());
     Some(sections)

@@ -123,7 +123,7 @@ fn of_backend(inputs: &Inputs<'_>, route: &AnyRoute<'_>, backend: &BackendKey) -
             (&service.metadata, service.spec.as_ref().and_then(|it| it.ports.as_deref()).unwrap_or_default())
         }
         BackendKind::ServiceImport => (&inputs.object::<ServiceImport>(&backend.object)?.metadata, &[][..]),
-        BackendKind::XBackend => return None,
+        BackendKind::XBackend | BackendKind::InferencePool => return None,
     };
     let port =
         ports.iter().find(|it| it.port == i32::from(backend.port.number)).and_then(|it| it.name.as_deref());

@@ -36,9 +36,9 @@ pub(super) fn of_policies<'c, P: Policy>(context: &'c Context<'_>) -> BTreeMap<&
     all
 }
 
-/// Returns the Gateways that forward to an XBackend.
-pub(super) fn of_x_backend<'c>(context: &'c Context<'_>, key: &ObjectKey) -> Ancestors<'c> {
-    let ports = context.results::<Plans>().users(BackendKind::XBackend, key);
+/// Returns the Gateways that forward to a backend.
+pub(super) fn of_backend<'c>(context: &'c Context<'_>, kind: BackendKind, key: &ObjectKey) -> Ancestors<'c> {
+    let ports = context.results::<Plans>().users(kind, key);
     ports.into_iter().flat_map(|(_, gateways)| gateways).map(|gateway| (gateway, None)).collect()
 }
 
@@ -64,6 +64,7 @@ fn served_sections<'c, P: Policy>(
         ObjectKind::Service => return served_ports::<P>(context, BackendKind::Service, key),
         ObjectKind::ServiceImport => return served_ports::<P>(context, BackendKind::ServiceImport, key),
         ObjectKind::XBackend => return served_ports::<P>(context, BackendKind::XBackend, key),
+        ObjectKind::InferencePool => return served_ports::<P>(context, BackendKind::InferencePool, key),
     };
     if gateways.is_empty() {
         return Vec::new();

@@ -1,20 +1,24 @@
-//! The stage that writes the statuses of the Gateway API's policies and of XBackends, with the problems that each kind can have.
+//! The stage that writes the statuses of the Gateway API's policies, XBackends and InferencePools, with the problems of each kind.
 
-use postern_api::types::{BackendTlsPolicy, BackendTrafficPolicy, TelemetryPolicy, XBackend};
-use postern_config::ObjectKey;
+use postern_api::types::{
+    BackendTlsPolicy, BackendTrafficPolicy, InferencePool, Object, ObjectSpec, TelemetryPolicy, XBackend,
+};
+use postern_config::{Backend, BackendKind, LeafCheck, ObjectKey, Picker};
 
 use super::ancestors;
 use super::policies::{Problems, Statuses, status, statuses};
-use crate::backend::x_backends::{Destination, Destinations};
+use crate::backend::destination::Destination;
+use crate::backend::pools;
 use crate::gateway::Gateways;
 use crate::inputs::{Changes, Dependency, Inputs};
-use crate::kinds::Kind;
+use crate::kinds::{ObjectRef, Objects};
+use crate::plan::Plans;
 use crate::policy::backend_tls::TlsSettings;
 use crate::policy::backend_traffic;
 use crate::refusal::Reason;
 use crate::stage::{Context, Stage};
 
-/// The statuses of policies and XBackends, and the Services for the XBackends that are used. Each translation computes all of them.
+/// The statuses of policies and backends, and the Services for the backends that are used. Each translation computes all of them.
 #[derive(Debug, Default)]
 pub(crate) struct DescendantStatuses {
     dependencies: Vec<Dependency>,
@@ -35,9 +39,9 @@ impl Stage for DescendantStatuses {
         statuses.iter().for_each(|(name, status)| descendants.set(name, Some(status.clone())));
         self.statuses = statuses;
         if context.inputs.settings.is_in_cluster() {
-            let used = used_x_backends(context);
+            let used = used_destinations(context);
             context.translation.pod_selectors =
-                used.filter_map(|(key, it)| Some((key.clone(), it.pod_selector.clone()?))).collect();
+                used.filter_map(|(name, it)| Some((name, it.pod_selector.clone()?))).collect();
         }
     }
 
@@ -46,13 +50,14 @@ impl Stage for DescendantStatuses {
     }
 }
 
-/// Returns the XBackends that our Gateways forward to: only those have a status. [`DescendantStatuses`] has to have run.
-pub(super) fn used_x_backends<'c>(
+/// Returns the XBackends and InferencePools that our Gateways forward to: only those have a status. [`DescendantStatuses`] has to
+/// have run.
+pub(super) fn used_destinations<'c>(
     context: &'c Context<'_>,
-) -> impl Iterator<Item = (&'c ObjectKey, &'c Destination)> {
+) -> impl Iterator<Item = (ObjectRef, &'c Destination)> {
     let statuses = &context.translation.statuses.descendants;
-    let has_status = |key: &ObjectKey| statuses.contains_key(&(Kind::XBackend, key.clone()));
-    context.results::<Destinations>().iter().filter(move |(key, _)| has_status(key))
+    let all = Destination::all(context).map(|(kind, key, destination)| ((kind, key.clone()), destination));
+    all.filter(move |(name, _)| statuses.contains_key(name))
 }
 
 /// Returns the statuses of all kinds.
@@ -61,7 +66,8 @@ fn all(context: &Context<'_>) -> Statuses {
         statuses::<BackendTlsPolicy>(context, backend_tls),
         statuses::<BackendTrafficPolicy>(context, backend_traffic),
         statuses::<TelemetryPolicy>(context, telemetry),
-        x_backends(context),
+        backends(context, context.inputs.all::<XBackend>()),
+        backends(context, context.inputs.all::<InferencePool>()),
     ];
     kinds.into_iter().flatten().collect()
 }
@@ -89,20 +95,40 @@ fn telemetry(context: &Context<'_>, policy: &ObjectKey, gateway: &ObjectKey) -> 
     }
 }
 
-/// Returns the statuses of XBackends. Their ancestors are the Gateways that forward to them.
-fn x_backends(context: &Context<'_>) -> Statuses {
-    let inputs = &context.inputs;
-    let statuses = inputs.all::<XBackend>().iter().filter_map(|(key, object)| {
-        let ancestors = Some(ancestors::of_x_backend(context, key)).filter(|all| !all.is_empty())?;
-        let destination = context.results::<Destinations>().get(inputs, key)?;
-        let obstacle = context.obstacles.get(key).map(|why| Reason::Invalid.because(why));
-        let problems = Problems {
-            refusal: destination.refusal.clone().or(obstacle),
-            unresolved: destination.unresolved.clone(),
+/// Returns the statuses of XBackends or InferencePools. Their ancestors are the Gateways that forward to them.
+fn backends<S: ObjectSpec>(context: &Context<'_>, all: &Objects<Object<S>>) -> Statuses {
+    let statuses = all.iter().filter_map(|(key, object)| {
+        let (kind, name) = (S::KIND.as_backend()?, (S::KIND, key.clone()));
+        let ancestors = Some(ancestors::of_backend(context, kind, key)).filter(|all| !all.is_empty())?;
+        let destination = Destination::of(context, kind, key)?;
+        let obstacle = context.obstacles.get(&name).map(|why| Reason::Invalid.because(why));
+        let picker = |gateway: &ObjectKey| picker_at(context, kind, key, gateway);
+        let problems = |gateway: &ObjectKey| Problems {
+            refusal: destination.refusal.clone().or(obstacle.clone()),
+            unresolved: destination.unresolved.clone().or_else(|| {
+                let (picker, backend) = picker(gateway)?;
+                Some(pools::without_picker(picker.fails_open, &backend.fault.as_ref()?.message))
+            }),
         };
-        let status =
-            status(inputs, &object.metadata, ancestors, |_| problems.clone(), "the backend is valid");
-        Some(((Kind::XBackend, key.clone()), status))
+        let mut tls = ancestors.keys().filter_map(|gateway| picker(gateway)?.1.tls.as_ref());
+        let accepted = match tls.any(|tls| tls.verify == Some(LeafCheck::None)) {
+            true => "the backend is valid, but the certificate of its picker is unverified: give the picker's Service a BackendTLSPolicy",
+            false => "the backend is valid",
+        };
+        Some((name, status(&context.inputs, &object.metadata, ancestors, problems, accepted)))
     });
     statuses.collect()
+}
+
+/// Returns the picker of a backend, as the data planes of a Gateway get it.
+fn picker_at<'c>(
+    context: &'c Context<'_>,
+    kind: BackendKind,
+    key: &ObjectKey,
+    gateway: &ObjectKey,
+) -> Option<(&'c Picker, &'c Backend)> {
+    let config = &context.translation.plans.get(gateway)?.config;
+    let picker =
+        context.results::<Plans>().users(kind, key).into_iter().find_map(|(key, _)| config.picker(key))?;
+    Some((picker, config.backends.get(&picker.backend)?))
 }

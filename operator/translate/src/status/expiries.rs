@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use postern_config::{CertificateKey, SharedMap};
 
-use super::descendants::used_x_backends;
+use super::descendants::used_destinations;
 use crate::gateway::Gateways;
 use crate::ingress::live::Ingresses;
 use crate::inputs::parents::Exposure;
@@ -26,7 +26,7 @@ impl Stage for Expiries {
         self.refresh(context);
         let mut all = self.until.clone();
         // Add the certificates that are presented to XBackends.
-        let certificates = used_x_backends(context).flat_map(|(_, backend)| &backend.client_certificate);
+        let certificates = used_destinations(context).flat_map(|(_, backend)| &backend.client_certificate);
         all.extend(certificates.map(|(key, pair)| (key.clone(), pair.until.as_second())));
         context.translation.expiries = all;
     }

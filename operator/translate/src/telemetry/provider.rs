@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use http::{HeaderName, HeaderValue};
 use postern_api::types::{OtlpProtocol, OtlpProvider, Secret};
-use postern_config::{BackendKey, BackendKind, ObjectKey, Otlp, SecretText};
+use postern_config::{BackendKey, ObjectKey, Otlp, SecretText};
 
-use crate::backend::x_backends::Destinations;
+use crate::backend::destination::Destination;
 use crate::filters::is_framing;
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
@@ -30,10 +30,7 @@ pub(super) fn resolve(
     let from = Referrer { kind: parameters::KIND, namespace };
     let (collector, _) = backend::resolve(inputs, from, &provider.backend_ref)?;
     let secret = provider.headers_secret_name.as_ref().map(|name| ObjectKey::new(namespace, name));
-    let destination = match collector.kind {
-        BackendKind::XBackend => context.results::<Destinations>().get(inputs, &collector.object),
-        BackendKind::Service | BackendKind::ServiceImport => None,
-    };
+    let destination = Destination::of(context, collector.kind, &collector.object);
     let client_certificate = destination.and_then(|it| it.client_certificate.as_ref()).map(|(key, _)| key);
     // The owner of a Gateway's namespace can read its data planes' configuration, so the Gateway needs a grant too.
     for credential in secret.iter().chain(client_certificate) {

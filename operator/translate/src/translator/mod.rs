@@ -6,6 +6,7 @@ mod policy_tests;
 
 use postern_api::types::{AccessPolicy, BackendPolicy, RateLimitPolicy, TrafficPolicy};
 
+use crate::backend::pools::Pools;
 use crate::backend::x_backends::Destinations;
 use crate::filters::own::OwnFilters;
 use crate::gateway::listener_sets::ListenerSets;
@@ -32,8 +33,9 @@ use crate::translation::Translation;
 
 /// The stages in the order in which they run. Each may read the results of those above it.
 const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
-    // XBackends and BackendTLSPolicies, independently of where they are used.
+    // XBackends, InferencePools and BackendTLSPolicies, independently of where they are used.
     stage::<Destinations>,
+    stage::<Pools>,
     stage::<TlsSettings>,
     // HTTPFilters, independently of where they are used.
     stage::<OwnFilters>,

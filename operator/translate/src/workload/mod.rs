@@ -28,8 +28,8 @@ use k8s_openapi::api::policy::v1::PodDisruptionBudget;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
 pub(crate) use pod::{admin_port, metrics_port, missing_request, sidecar_conflict};
 pub(crate) use pod_selector::pod_selector;
-pub use pod_selector::{add_pod_selectors, pod_selector_name};
-use postern_api::kinds::parse;
+pub use pod_selector::{add_pod_selectors, pod_selector_name, selecting_backends, sliced_service};
+use postern_api::kinds::{Kind, parse};
 use postern_api::names::{hash, hashed, short};
 use postern_api::types::{
     Gateway, GatewayInfrastructure, Object, ObjectSpec, PosternParametersSpec, ServiceParameters,
@@ -322,8 +322,13 @@ fn typed<T: DeserializeOwned>(value: Value) -> T {
 ///
 /// Labels do not count: anybody may remove one by mistake, and it is put back.
 pub fn is_of<S: ObjectSpec>(metadata: &ObjectMeta, owner: &Object<S>) -> bool {
-    let uid = owner.metadata.uid.as_deref().unwrap_or_default();
-    metadata.owner_references.iter().flatten().any(|owner| owner.kind == S::KIND && owner.uid == uid)
+    is_of_any_kind(metadata, S::KIND, &owner.metadata)
+}
+
+/// Like [`is_of`], for an owner whose kind is known only at run time.
+pub fn is_of_any_kind(metadata: &ObjectMeta, kind: Kind, owner: &ObjectMeta) -> bool {
+    let uid = owner.uid.as_deref().unwrap_or_default();
+    metadata.owner_references.iter().flatten().any(|owner| owner.kind == kind && owner.uid == uid)
 }
 
 #[cfg(test)]

@@ -16,7 +16,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "The backend `b` has the kind `Bucket` and the group `example.com`: only core Services, ServiceImports and XBackends are supported"
+                  message: "The backend `b` has the kind `Bucket` and the group `example.com`: only core Services, ServiceImports, XBackends and InferencePools are supported"
                   reason: InvalidKind
               weight: 1
             timeouts: {}
@@ -61,5 +61,5 @@ httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/InvalidKind: Rule 0: The backend `b` has the kind `Bucket` and the group `example.com`: only core Services, ServiceImports and XBackends are supported; rule 1: Service `infra/ext` is of type ExternalName, and `example.com` is not a Service of the cluster: use an XBackend, or a name of the form NAME.NAMESPACE.svc.cluster.local"
+      ResolvedRefs: "False/InvalidKind: Rule 0: The backend `b` has the kind `Bucket` and the group `example.com`: only core Services, ServiceImports, XBackends and InferencePools are supported; rule 1: Service `infra/ext` is of type ExternalName, and `example.com` is not a Service of the cluster: use an XBackend, or a name of the form NAME.NAMESPACE.svc.cluster.local"
     parent: Gateway infra/web

@@ -6,7 +6,7 @@ configs:
     listeners:
       another-kind:
         filters:
-        - message: "`filters.requests[0]`: The backend `auth` has the kind `Oracle` and the group `example.com`: only core Services, ServiceImports and XBackends are supported"
+        - message: "`filters.requests[0]`: The backend `auth` has the kind `Oracle` and the group `example.com`: only core Services, ServiceImports, XBackends and InferencePools are supported"
           reason: InvalidListenerFilterRef
           type: fail
         port: 82
@@ -84,7 +84,7 @@ gateways:
           Accepted: "True/Accepted: The listener is valid. Warning: an ExternalAuth filter in the listener has no `allowedResponseHeaders`, so no headers are copied from the authorization response to the request (as of Gateway API v1.7.1): list the headers that the backends need"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: A filter of the listener is invalid, so requests get status 500: see the condition ResolvedRefs"
-          ResolvedRefs: "False/InvalidListenerFilterRef: `filters.requests[0]`: The backend `auth` has the kind `Oracle` and the group `example.com`: only core Services, ServiceImports and XBackends are supported"
+          ResolvedRefs: "False/InvalidListenerFilterRef: `filters.requests[0]`: The backend `auth` has the kind `Oracle` and the group `example.com`: only core Services, ServiceImports, XBackends and InferencePools are supported"
         supportedKinds: GRPCRoute, HTTPRoute
       another-type:
         attachedRoutes: 1

@@ -77,7 +77,7 @@ httpRoutes:
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
 podSelectors:
-  infra/denied:
+  XBackend infra/denied:
     apiVersion: v1
     kind: Service
     metadata:
@@ -104,7 +104,7 @@ podSelectors:
       selector:
         app: web
         tier: front
-  infra/tls:
+  XBackend infra/tls:
     apiVersion: v1
     kind: Service
     metadata:

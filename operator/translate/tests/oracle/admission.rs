@@ -8,8 +8,9 @@ use serde_json::{Value, json};
 use crate::policy::without_variables;
 
 /// Translations whose workloads have every kind of object.
-const TRANSLATIONS: [&str; 6] = [
+const TRANSLATIONS: [&str; 7] = [
     "gateway-address-services",
+    "inferencepool-in-a-cluster",
     "parameters-of-scaling",
     "parameters-of-the-admin-port",
     "parameters-with-a-daemonset",

@@ -275,7 +275,10 @@ fn pods_of_an_x_backend_are_lost_with_the_owner_of_their_service() {
     [pods, x_backend].into_iter().for_each(|object| add(&mut snapshot, object));
     let mut service = service("shop", 80);
     service["metadata"]["name"] =
-        pod_selector_name(CONTROLLER_NAME, &ObjectKey::new("shop", "pods")).name.clone().into();
+        pod_selector_name(CONTROLLER_NAME, Kind::XBackend, &ObjectKey::new("shop", "pods"))
+            .name
+            .clone()
+            .into();
     let mut is_refused = |kind: &str| {
         let owner = json!({ "apiVersion": "x/v1", "kind": kind, "name": "pods", "uid": "" });
         service["metadata"]["ownerReferences"] = json!([owner]);

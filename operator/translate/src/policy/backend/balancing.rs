@@ -25,6 +25,7 @@ pub(super) fn translate(wanted: &LoadBalancingSettings) -> Result<LoadBalancing,
                     .into(),
             );
         }
+        Some(BalancingAlgorithm::Prefix) => Algorithm::Prefix,
         Some(BalancingAlgorithm::RoundRobin) => Algorithm::RoundRobin,
         Some(BalancingAlgorithm::LeastRequest) | None => Algorithm::LeastRequest,
     };

@@ -5,8 +5,8 @@ use std::time::Duration;
 use http::uri::{Authority, PathAndQuery};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use postern_api::types::{
-    ActiveHealthCheck, FailureKind, HealthSettings, HttpHealthCheck, PassiveHealthCheck, StatusCodes,
-    XBackend,
+    ActiveHealthCheck, FailureKind, HealthSettings, HttpHealthCheck, InferencePool, PassiveHealthCheck,
+    StatusCodes, XBackend,
 };
 use postern_config::{
     ActiveCheck, AppProtocol, BackendKey, BackendKind, Ejection, Failure, GrpcCheck, Health, HttpCheck,
@@ -48,6 +48,17 @@ impl CheckedBackend {
                 host: external.map_or(host, |external| external.hostname.clone()),
                 protocol: protocol.or(spec.map(backend::x_backend_protocol)).unwrap_or_default(),
                 endpoint_port: Some(key.port.number.into()),
+            };
+        }
+        if key.kind == BackendKind::InferencePool {
+            let spec = inputs.get::<InferencePool>(&key.object);
+            return Self {
+                host,
+                protocol: protocol.or(spec.map(backend::pools::protocol)).unwrap_or_default(),
+                // With several ports, no single number is that of the traffic.
+                endpoint_port: spec
+                    .filter(|spec| spec.target_ports.len() == 1)
+                    .map(|_| key.port.number.into()),
             };
         }
         let port = ServiceView::get(inputs, key.kind, &key.object).and_then(|service| service.port(key.port));

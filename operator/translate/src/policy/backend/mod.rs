@@ -29,7 +29,8 @@ use crate::refusal::{Reason, Refusal};
 
 impl Policy for BackendPolicy {
     type Object = Self;
-    const TARGETS: &[ObjectKind] = &[ObjectKind::Service, ObjectKind::ServiceImport, ObjectKind::XBackend];
+    const TARGETS: &[ObjectKind] =
+        &[ObjectKind::Service, ObjectKind::ServiceImport, ObjectKind::XBackend, ObjectKind::InferencePool];
     const COVERS_UDP: bool = true;
     const HAS_PORT_NUMBERS: bool = true;
     const MERGE: Merge = Merge::Settings;
@@ -51,10 +52,17 @@ pub(crate) fn resolve_filtered(
     reference: &ObjectReference,
     filter_tls: Option<&FilterTls>,
 ) -> Result<(BackendKey, AppProtocol), Refusal> {
-    let (key, own) = crate::backend::resolve_filtered(inputs, from, reference, filter_tls)?;
+    Ok(with_protocol(inputs, crate::backend::resolve_filtered(inputs, from, reference, filter_tls)?))
+}
+
+/// Replaces the protocol of a backend by that of its BackendPolicies, if they set one.
+pub(crate) fn with_protocol(
+    inputs: &Inputs<'_>,
+    (key, own): (BackendKey, AppProtocol),
+) -> (BackendKey, AppProtocol) {
     let policies = effective::<BackendPolicy>(inputs, &Scope::backend(inputs, &key));
     let protocol = inherited(&policies, BackendSetting::Protocol, protocol).map_or(own, |it| it.value);
-    Ok((key, protocol))
+    (key, protocol)
 }
 
 fn protocol(spec: &BackendPolicySpec) -> Option<AppProtocol> {

@@ -14,6 +14,7 @@ use postern_config::lingering::is_lingering;
 use postern_config::{BackendKey, BackendKind, BackendTls, Hostname, KeyExchangeGroup, LeafCheck, ObjectKey};
 
 use super::tls_setting;
+use crate::backend::pools;
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::inputs::{Input, Inputs};
 use crate::policy::{Attached, Policy, Scope, effective};
@@ -38,18 +39,25 @@ pub(crate) fn decided<'i>(
         ));
     }
     let tls = translate(wanted).and_then(|(hostname, check)| {
-        Ok(BackendTls {
-            hostname: hostname.map_or_else(|| default_hostname(inputs, key), Ok)?,
-            subject_alt_names: Vec::new(),
-            authorities: Vec::new(),
-            client_certificate: None,
-            verify: Some(check),
-            groups: groups(&wanted.groups),
-        })
+        let hostname = hostname.map_or_else(|| default_hostname(inputs, key), Ok)?;
+        Ok(BackendTls { groups: groups(&wanted.groups), ..without_ca(hostname, check) })
     });
     let refuse =
         |why| Reason::Invalid.because(format!("`tls` of BackendPolicy `{policy}` is invalid, because {why}"));
     Some((policy, tls.map_err(refuse)))
+}
+
+/// Returns the TLS of a picker that no policy gives any. Pickers make their own certificates by default, so it is unverified.
+pub(crate) fn of_picker(inputs: &Inputs<'_>, key: &BackendKey) -> Option<Result<BackendTls, Refusal>> {
+    (key.is_picker() && !pools::is_cleartext(inputs, key)).then(|| {
+        let hostname = default_hostname(inputs, key).map_err(|why| Reason::Invalid.because(why))?;
+        Ok(without_ca(hostname, LeafCheck::None))
+    })
+}
+
+fn without_ca(hostname: Hostname, check: LeafCheck) -> BackendTls {
+    let (subject_alt_names, authorities, client_certificate, groups) = Default::default();
+    BackendTls { hostname, subject_alt_names, authorities, client_certificate, verify: Some(check), groups }
 }
 
 /// Returns an error for a backend port without TLS if a policy turns on TLS for a port name that the same Service lacks. The name
@@ -181,7 +189,7 @@ pub(crate) fn default_hostname(inputs: &Inputs<'_>, key: &BackendKey) -> Result<
     let (namespace, name) = key.object.parts();
     let external = || Some(inputs.get::<XBackend>(&key.object)?.external_hostname.as_ref()?.hostname.clone());
     let text = match key.kind {
-        BackendKind::Service => None,
+        BackendKind::Service | BackendKind::InferencePool => None,
         BackendKind::ServiceImport => Some(format!("{name}.{namespace}.svc.clusterset.local")),
         BackendKind::XBackend => external(),
     };

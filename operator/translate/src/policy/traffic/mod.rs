@@ -5,7 +5,9 @@ mod settings;
 
 use std::sync::Arc;
 
-use postern_api::types::{DescendantSpec, TrafficPolicy, TrafficPolicySpec, TrafficSetting};
+use postern_api::types::{
+    DescendantSpec, ModelRoutingSettings, TrafficPolicy, TrafficPolicySpec, TrafficSetting,
+};
 use postern_api::unread::{self, SMALLEST_BODY_LIMIT};
 use postern_config::access::header_list;
 use postern_config::{self as config, ObjectKey, RouteKind, TrafficField};
@@ -78,6 +80,11 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> 
             .is_some_and(|buffer| buffer.only_without_length == Some(true)),
         compression: invalid.check(TrafficField::Compression, &spec.compression, settings::compression),
         cache: invalid.check(TrafficField::Cache, &spec.cache, settings::cache),
+        model_routing: invalid.check(
+            TrafficField::ModelRouting,
+            &spec.model_routing,
+            settings::model_routing,
+        ),
         response_headers: invalid.check(TrafficField::ResponseHeaders, &spec.response_headers, |it| {
             let fixed;
             (fixed, computed) = settings::headers(it)?;
@@ -105,6 +112,11 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> 
         // The invalid `cache` may have been meant to turn off an inherited cache, so nothing is cached.
         settings.cache = Some(config::ResponseCache::default());
         invalid.add("until then, nothing is cached".into());
+    }
+    if spec.model_routing.is_some() && settings.model_routing.is_none() {
+        settings.model_routing =
+            Some(config::ModelRouting { paths: ModelRoutingSettings::everywhere().paths });
+        invalid.add("until then, all bodies have to name a model".into());
     }
     spec.response_headers
         .as_deref()
@@ -137,13 +149,18 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> 
 }
 
 /// Describes, for a message, the effect of the safe defaults that replace the settings of an unreadable policy.
-fn effect_of_stand_in(settings: &config::TrafficPolicy) -> &'static str {
-    match (settings.request_body == Some(SMALLEST_BODY_LIMIT.into()), settings.cache.is_some()) {
+fn effect_of_stand_in(settings: &config::TrafficPolicy) -> String {
+    let effect = match (settings.request_body == Some(SMALLEST_BODY_LIMIT.into()), settings.cache.is_some()) {
         (true, true) => "so nothing is cached, and requests with a body get 413",
         (true, false) => "so requests with a body get 413",
         (false, true) => "so nothing is cached, and only its settings for request bodies apply",
         (false, false) => "and only its settings for request bodies apply",
-    }
+    };
+    let paths = settings.model_routing.as_ref().map(|routing| routing.paths.join(", "));
+    format!(
+        "{effect}{}",
+        paths.map(|paths| format!(" (bodies under {paths} have to name a model)")).unwrap_or_default()
+    )
 }
 
 /// What is wrong with the settings of a policy.
@@ -186,6 +203,7 @@ fn field(setting: TrafficSetting) -> TrafficField {
         TrafficSetting::Balancing => TrafficField::Balancing,
         TrafficSetting::UseClientProtocol => TrafficField::UseClientProtocol,
         TrafficSetting::Cache => TrafficField::Cache,
+        TrafficSetting::ModelRouting => TrafficField::ModelRouting,
     }
 }
 

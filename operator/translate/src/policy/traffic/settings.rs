@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use postern_api::types::{
     BalancingSettings, CacheSettings, CompressionSettings, ContentEncoding, HeaderModifierFilter, HttpHeader,
-    NamedValue, PersistenceCookie, PersistenceSameSite, PolicyRetry, PolicyTimeouts, Quantity,
-    ResponseHeaderSettings, UserAgentSettings,
+    ModelRoutingSettings, NamedValue, PersistenceCookie, PersistenceSameSite, PolicyRetry, PolicyTimeouts,
+    Quantity, ResponseHeaderSettings, UserAgentSettings,
 };
 use postern_config::access::header_list::Patterns;
 use postern_config::{
     BackendChoice, Compression, ComputedHeader, CookieAttributes, CookieSites, DefaultRetry, DefaultTimeouts,
-    Encoding, HeaderModifier, ResponseCache, Retry, RetryConditions, Timeouts, UserAgents,
+    Encoding, HeaderModifier, ModelRouting, ResponseCache, Retry, RetryConditions, Timeouts, UserAgents,
 };
 
 use super::bounded;
@@ -144,6 +144,14 @@ pub(super) fn cache(wanted: &CacheSettings) -> Result<ResponseCache, String> {
         ignore_cookies: BTreeSet::from_iter(wanted.ignore_cookies.iter().cloned()).into_iter().collect(),
         generation: wanted.generation,
     })
+}
+
+pub(super) fn model_routing(wanted: &ModelRoutingSettings) -> Result<ModelRouting, String> {
+    if !wanted.is_valid() {
+        return Err("`modelRouting.paths` is invalid: list path prefixes such as /v1".into());
+    }
+    let paths = BTreeSet::from_iter(bounded("modelRouting.paths", &wanted.paths)?.iter().cloned());
+    Ok(ModelRouting { paths: paths.into_iter().collect() })
 }
 
 fn user_agents(UserAgentSettings { user_agent, except }: &UserAgentSettings) -> Result<UserAgents, String> {

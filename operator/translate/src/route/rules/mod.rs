@@ -16,7 +16,7 @@ use postern_config::{
 };
 
 use self::failed::FailedRule;
-use crate::backend::session_persistence;
+use crate::backend::{pools, session_persistence};
 use crate::filters::own::backend::BackendFilter;
 use crate::filters::own::{self, Extensions, OwnFilters};
 use crate::filters::{Context, Position};
@@ -241,7 +241,7 @@ impl RuleDraft<'_> {
         if self.matches.is_empty() {
             self.matches.push(RouteMatch::default());
         }
-        let of_filter = |reference: &ObjectReference| backend(inputs, route, reference, None);
+        let of_filter = |reference: &ObjectReference| backend(inputs, route, reference, None, false);
         let mut unresolved = Vec::new();
         let mut filters = |draft: &mut Self, filters: &[HttpFilter], position| {
             let context = Context {
@@ -273,7 +273,7 @@ impl RuleDraft<'_> {
             let (of_backend, others) =
                 BackendFilter::split(inputs, own_filters, &route.key.namespace, &wanted.filters);
             let filters = filters(&mut self, &others, Position::Backend);
-            let (target, protocol) = match backend(inputs, route, &wanted.reference, of_backend) {
+            let (target, protocol) = match backend(inputs, route, &wanted.reference, of_backend, true) {
                 Ok((key, protocol)) => (Target::Backend(key), protocol),
                 Err(refusal) => {
                     let target = unresolved_target(inputs, route, &wanted.reference, &refusal);
@@ -360,18 +360,24 @@ fn matches_own_identity(
     )))
 }
 
+/// Follows a reference of a rule. Only a backendRef that a user wrote, and not a filter or an Ingress, can name an InferencePool.
 fn backend(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,
     reference: &ObjectReference,
     filter: Option<&BackendFilter>,
+    is_backend_ref: bool,
 ) -> Result<(BackendKey, AppProtocol), Refusal> {
     let from = Referrer { kind: route.kind.into(), namespace: &route.key.namespace };
-    let (key, protocol) = policy::backend::resolve_filtered(
-        inputs,
-        from,
-        reference,
-        filter.and_then(|filter| filter.tls.as_ref()),
-    )?;
+    let (key, protocol) = if is_backend_ref && !route.key.is_converted() && pools::is_named(reference) {
+        policy::backend::with_protocol(inputs, pools::resolve(inputs, from, reference)?)
+    } else {
+        policy::backend::resolve_filtered(
+            inputs,
+            from,
+            reference,
+            filter.and_then(|filter| filter.tls.as_ref()),
+        )?
+    };
     Ok((key, if route.kind == RouteKind::Grpc { AppProtocol::H2c } else { protocol }))
 }

@@ -179,6 +179,7 @@ pub(super) fn places<'c, P: OwnPolicy>(context: &'c Context<'_>, target: &'c Tar
         ObjectKind::Service => of_ports::<P>(context, BackendKind::Service, key),
         ObjectKind::ServiceImport => of_ports::<P>(context, BackendKind::ServiceImport, key),
         ObjectKind::XBackend => of_ports::<P>(context, BackendKind::XBackend, key),
+        ObjectKind::InferencePool => of_ports::<P>(context, BackendKind::InferencePool, key),
     }
 }
 

@@ -148,7 +148,7 @@ fn give(snapshot: &mut Snapshot, given: Given) {
         }
     });
     snapshot.settings.namespaces = given.namespaces.into_iter().collect();
-    snapshot.obstacles = given.obstacles;
+    snapshot.obstacles = given.obstacles.into_iter().map(|(key, why)| ((Kind::XBackend, key), why)).collect();
     snapshot.settings.infrastructure = given.image.map(|image| Infrastructure {
         image,
         channel: "https://postern.postern-system.svc:15010".into(),

@@ -29,6 +29,7 @@ pub fn graph() -> impl Strategy<Value = Vec<Value>> {
         4 => crate::access_policies::policy(crate::traffic_policies::OF_GRAPHS).boxed(),
         3 => crate::rate_limit_policies::policy(crate::traffic_policies::OF_GRAPHS, &[64, 1024]).boxed(),
         1 => x_backend().boxed(),
+        3 => inference_pool().boxed(),
         1 => telemetry_policy().boxed(),
     ];
     let policies = prop::collection::vec((select(NAMESPACES), policies), 0..6);
@@ -277,6 +278,7 @@ fn backend_policy() -> impl Strategy<Value = Value> {
             ("", "Service", "s"),
             ("multicluster.x-k8s.io", "ServiceImport", "s"),
             ("gateway.networking.x-k8s.io", "XBackend", "t"),
+            ("inference.networking.k8s.io", "InferencePool", "t"),
         ][..],
     );
     let settings = select(vec![
@@ -284,6 +286,7 @@ fn backend_policy() -> impl Strategy<Value = Value> {
         json!({ "loadBalancing": { "algorithm": "ConsistentHash" }, "connection": { "maxAge": "1m" } }),
         json!({ "health": { "active": { "http": {} } }, "limits": { "connections": 0 } }),
         json!({ "limits": { "requests": 5 }, "enforce": ["limits"], "surprise": 1 }),
+        json!({ "loadBalancing": { "algorithm": "Prefix", "slowStart": "10s" } }),
         json!({ "tls": { "verify": "None" } }),
         json!({ "fallback": { "name": "s1", "port": 80 }, "health": { "active": { "grpc": {} } } }),
         json!({ "fallback": { "name": "s2", "port": 80 } }),
@@ -311,6 +314,18 @@ fn x_backend() -> impl Strategy<Value = Value> {
                 "port": { "number": 443 }, "tls": tls });
         }
         json!({ "apiVersion": "gateway.networking.x-k8s.io/v1alpha1", "kind": "XBackend", "spec": spec })
+    })
+}
+
+/// Model servers, with or without a picker.
+fn inference_pool() -> impl Strategy<Value = Value> {
+    let picker = (0..3_usize, select(&["FailOpen", "FailClose"][..])).prop_map(|(service, mode)| {
+        json!({ "name": format!("s{service}"), "port": { "number": 80 }, "failureMode": mode })
+    });
+    prop::option::weighted(0.8, picker).prop_map(|picker| {
+        let spec = json!({ "selector": { "matchLabels": { "a": "b" } }, "endpointPickerRef": picker,
+            "targetPorts": [{ "number": 8000 }, { "number": 8001 }] });
+        json!({ "apiVersion": "inference.networking.k8s.io/v1", "kind": "InferencePool", "spec": spec })
     })
 }
 
@@ -386,7 +401,10 @@ fn rule() -> impl Strategy<Value = (&'static str, Vec<Value>, Option<Value>)> {
     let imported = (0..4_usize).prop_map(|number| {
         json!({ "group": "multicluster.x-k8s.io", "kind": "ServiceImport", "name": format!("s{number}"), "port": 80 })
     });
-    let backend = prop_oneof![4 => service, 1 => external, 1 => imported];
+    let pool = (0..3_usize).prop_map(|number| {
+        json!({ "group": "inference.networking.k8s.io", "kind": "InferencePool", "name": format!("t{number}") })
+    });
+    let backend = prop_oneof![4 => service, 1 => external, 1 => imported, 2 => pool];
     let filter = prop::option::weighted(
         0.5,
         prop_oneof![3 => filter_with_backend(), 2 => own_filters::reference(), 1 => Just(crate::access_policies::required("t0"))],

@@ -27,7 +27,10 @@ pub fn yaml(translation: &Translation) -> String {
     let lines = |plan: &Plan| plan.variables.iter().map(|(name, value)| format!("{name}={value}")).collect();
     section("variables", with_variables.map(|(key, plan)| (key.to_string(), lines(plan))).collect());
     let selectors = translation.pod_selectors.iter();
-    section("podSelectors", selectors.map(|(key, service)| (key.to_string(), json!(service))).collect());
+    section(
+        "podSelectors",
+        selectors.map(|((kind, key), service)| (format!("{kind} {key}"), json!(service))).collect(),
+    );
     let classes = statuses.gateway_classes.iter();
     section(
         "gatewayClasses",

@@ -27,6 +27,7 @@ pub fn policy(targets: &'static [&'static str]) -> impl Strategy<Value = Value> 
     let page = json!({ "contentType": "text/html", "configMapRef": { "name": "pages", "key": "sorry" } });
     let settings = select(vec![
         json!({ "retry": { "attempts": 2 }, "requestBody": { "max": "1Mi" } }),
+        json!({ "modelRouting": { "paths": ["/one"] }, "retry": { "attempts": 1 } }),
         json!({ "retry": { "attempts": 0 }, "compression": {} }),
         json!({ "retry": { "codes": [503] }, "enforce": ["retry"] }),
         json!({ "requestBody": { "max": "2Mi" }, "timeouts": { "request": "soon" } }),

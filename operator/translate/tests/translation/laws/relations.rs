@@ -8,7 +8,7 @@ use postern_config::ObjectKey;
 use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
 use postern_translate::relations::{Protection, Relations};
 use postern_translate::snapshot::{CONTROLLER_NAME, Snapshot};
-use postern_translate::workload::pod_selector_name;
+use postern_translate::workload::{pod_selector_name, selecting_backends};
 use postern_translate::{Referred, translate};
 use postern_translate_support::graphs::graph;
 use postern_translate_support::{given, object};
@@ -28,7 +28,7 @@ const USED: [&str; 7] = [
     "ServiceImport",
 ];
 /// Those of which that is true except for their own statuses.
-const USED_WITH_STATUS: [&str; 2] = ["HTTPFilter", "XBackend"];
+const USED_WITH_STATUS: [&str; 3] = ["HTTPFilter", "InferencePool", "XBackend"];
 
 fn names(objects: &ObjectSet) -> impl Iterator<Item = ObjectRef> + use<> {
     objects.names().into_iter()
@@ -39,11 +39,12 @@ fn is_implicit(Snapshot { objects, settings, .. }: &Snapshot, (kind, key): &Obje
     let is_in_settings = settings.annotations.iter().flat_map(|it| it.all()).any(|class| {
         class.config_map.as_ref() == Some(key) || class.default_backend.iter().any(|(name, _)| name == key)
     });
-    // The operator makes a Service for each Gateway, and one that finds the pods of an XBackend.
+    // The operator makes a Service for each Gateway, and one that finds the pods of an XBackend or an InferencePool.
     let of_gateways = objects.gateways.iter().map(|(key, it)| {
         ObjectKey::new(&key.namespace, format!("{}-{}", key.name, it.spec.gateway_class_name))
     });
-    let selectors = objects.x_backends.keys().map(|it| pod_selector_name(CONTROLLER_NAME, it));
+    let selectors =
+        selecting_backends(objects).map(|(kind, key)| pod_selector_name(CONTROLLER_NAME, kind, key));
     let made = BTreeSet::from_iter(of_gateways.chain(selectors));
     let is_made = match *kind {
         Kind::Service => made.contains(key),
@@ -101,7 +102,7 @@ fn check(whole: &Snapshot, case: &str) -> usize {
     };
     assert!(translate(&fewer) == expected, "{case}: one of these is read but not declared: {:?}", dropped());
     let fewest = only_declared(whole, &[&USED[..], &USED_WITH_STATUS].concat());
-    assert!(translate(&fewest).plans == expected.plans, "{case}: an HTTPFilter or XBackend is not declared");
+    assert!(translate(&fewest).plans == expected.plans, "{case}: an HTTPFilter or a backend is not declared");
     names(&whole.objects).count() - names(&fewest.objects).count()
 }
 

@@ -163,6 +163,13 @@ spec:
 ---
 apiVersion: postern.dev/v1alpha1
 kind: BackendPolicy
+metadata: {name: models, namespace: shop}
+spec:
+  targetRefs: [{group: inference.networking.k8s.io, kind: InferencePool, name: llama}]
+  loadBalancing: {algorithm: Prefix, slowStart: 30s}
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
 metadata: {name: standby, namespace: shop}
 spec:
   targetSelectors: [{kind: Service}]
@@ -384,5 +391,6 @@ kind: TrafficPolicy
 metadata: {name: company, namespace: platform}
 spec:
   targetRefs: [{group: gateway.networking.k8s.io, kind: GatewayClass, name: internal, exemptNamespaces: {matchLabels: {a: b}}}]
-  enforce: [responseHeaders]
+  enforce: [responseHeaders, modelRouting]
+  modelRouting: {paths: [/v1, /.well-known/models/, /]}
   responseHeaders: {set: [{name: Strict-Transport-Security, value: max-age=31536000}]}

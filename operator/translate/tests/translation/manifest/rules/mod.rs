@@ -49,6 +49,36 @@ fn rules_of_backend_traffic_policies() {
     broken(TRAFFIC_POLICIES, manifest, "");
 }
 
+const POOLS: &[Broken] = &[
+    (
+        "selector: {matchLabels: {}}\ntargetPorts: [{number: 1}]",
+        6,
+        "selector.matchLabels",
+        "must have at least one label",
+    ),
+    (
+        "selector: {matchLabels: {a: b}}\ntargetPorts: [{number: 1}, {number: 1}]",
+        7,
+        "targetPorts[1]",
+        "port number must be unique",
+    ),
+    (
+        "selector: {matchLabels: {a: b}}\ntargetPorts: [{number: 1}]\nendpointPickerRef: {name: a}",
+        8,
+        "endpointPickerRef",
+        "port is required when kind is 'Service' or unspecified (defaults to 'Service')",
+    ),
+];
+
+#[test]
+fn rules_of_inference_pools() {
+    broken(
+        POOLS,
+        |lines| spec("InferencePool", lines).replace("gateway.networking", "inference.networking"),
+        "",
+    );
+}
+
 #[test]
 fn rules_of_gateways() {
     broken(GATEWAYS, |lines| super::gateway(&(lines.to_owned() + LISTENERS)), "");
@@ -72,6 +102,7 @@ fn each_message_of_the_schemas_has_a_case_here() {
         LISTENER_LISTS,
         TLS_POLICIES,
         TRAFFIC_POLICIES,
+        POOLS,
     ]
     .concat();
     let tested: BTreeSet<String> = cases.iter().map(|(_, _, _, message)| (*message).to_owned()).collect();
