@@ -167,7 +167,8 @@ serviceAccount:
 rbac:
   # -- Create the operator's roles and their bindings and, without watchNamespaces, the roles for teams. See docs/guides/tenants.md
   create: true
-  # -- Namespaces in which the operator may create data planes and Services for XBackends. Empty means all watched namespaces
+  # -- Namespaces in which the operator may create data planes and Services for XBackends and InferencePools. Empty
+  # means all watched namespaces
   gatewayNamespaces: []
   # -- Which Secrets the operator may read: `cluster` (all), `namespaces` (see secretNamespaces) or `named` (see secretNames)
   secrets: cluster
@@ -178,7 +179,7 @@ rbac:
 
 admissionPolicy:
   # -- Install ValidatingAdmissionPolicies that restrict the operator further than RBAC can. They reject its writes to objects that
-  # no Gateway or XBackend owns, and pods with more privileges than a data plane needs
+  # no Gateway, XBackend or InferencePool owns, and pods with more privileges than a data plane needs
   enabled: true
   # -- Additional image prefixes that data planes may run, such as mirror.example.com/postern@. By default only this chart's image
   # is allowed. Set this if a webhook rewrites the images in Deployments

@@ -2,7 +2,7 @@
 {{- $name := include "postern.clusterName" . | replace ":" "." }}
 {{- $parameters := .Values.gatewayClass.parameters | default dict }}
 {{- /* Rights cannot say which objects of a kind may be written. These policies do, for the operator alone. */}}
-# The operator writes only what belongs to a Gateway or an XBackend.
+# The operator writes only what belongs to a Gateway, an XBackend or an InferencePool.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -24,7 +24,8 @@ spec:
     # label has a hash in place of the end of a long name.
     - expression: >-
         oldObject == null || has(oldObject.metadata.ownerReferences) && oldObject.metadata.ownerReferences.exists(owner,
-        owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.'))
+        owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.')
+        || owner.kind == 'InferencePool' && owner.apiVersion.startsWith('inference.networking.k8s.io/'))
         || object != null && !has(oldObject.metadata.ownerReferences)
         && has(oldObject.metadata.annotations) && 'postern.dev/controller' in oldObject.metadata.annotations
         && oldObject.metadata.annotations['postern.dev/controller'] == {{ toJson .Values.controllerName }}
@@ -34,19 +35,21 @@ spec:
         'gateway.networking.k8s.io/gateway-name' in oldObject.metadata.labels
         ? owner.kind == 'Gateway'
         && (owner.name == oldObject.metadata.labels['gateway.networking.k8s.io/gateway-name'] || size(owner.name) > 63)
-        : owner.kind == 'XBackend' && oldObject.metadata.name.startsWith('xbackend-'))
-      message: the Postern operator may change or delete only an object that belongs to a Gateway or an XBackend
+        : owner.kind == 'XBackend' && oldObject.metadata.name.startsWith('xbackend-')
+        || owner.kind == 'InferencePool' && oldObject.metadata.name.startsWith('inferencepool-'))
+      message: the Postern operator may change or delete only an object that belongs to a Gateway, an XBackend or an InferencePool
     - expression: >-
         object == null || has(object.metadata.ownerReferences) && object.metadata.ownerReferences.exists(owner,
-        owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.'))
-      message: the Postern operator may create only an object that belongs to a Gateway or an XBackend
+        owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.')
+        || owner.kind == 'InferencePool' && owner.apiVersion.startsWith('inference.networking.k8s.io/'))
+      message: the Postern operator may create only an object that belongs to a Gateway, an XBackend or an InferencePool
     {{- with include "postern.systemNamespaces" . | fromJsonArray }}
     # A pod gets the cloud identity of the ServiceAccount that it is named after, and the most powerful ones are in these namespaces.
     # An existing object cannot change its name, so it may still be updated and deleted.
     - expression: >-
         oldObject != null || !(request.namespace in {{ toJson . }})
       message: >-
-        the Postern operator may not create objects in a system namespace; move the Gateway or XBackend to another namespace,
+        the Postern operator may not create objects in a system namespace; move the Gateway or backend to another namespace,
         or remove this one from the chart value admissionPolicy.systemNamespaces
     {{- end }}
     {{- $ofClass := ($parameters.service | default dict).externalIPs | default list }}

@@ -154,6 +154,9 @@ rules:
   - apiGroups: [gateway.solo.io]
     resources: [httplisteneroptions, listeneroptions, routeoptions, virtualhostoptions]
     verbs: [list, watch]
+  - apiGroups: [inference.networking.k8s.io]
+    resources: [inferencepools]
+    verbs: [get, list, watch]
   - apiGroups: [kuadrant.io]
     resources: [authpolicies, ratelimitpolicies, tokenratelimitpolicies]
     verbs: [list, watch]
@@ -207,7 +210,7 @@ rules:
   # A CRD says whether its kind is installed, and its annotations name the release and the channel of the Gateway API.
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
-    resourceNames: [accesspolicies.postern.dev, agentgatewaypolicies.agentgateway.dev, authorizationpolicies.security.istio.io, authpolicies.kuadrant.io, backendpolicies.postern.dev, backendtlspolicies.gateway.networking.k8s.io, backendtrafficpolicies.gateway.envoyproxy.io, clientsettingspolicies.gateway.nginx.org, clienttrafficpolicies.gateway.envoyproxy.io, envoyextensionpolicies.gateway.envoyproxy.io, envoyfilters.networking.istio.io, envoypatchpolicies.gateway.envoyproxy.io, frontendtlspolicies.alb.networking.azure.io, gatewayclasses.gateway.networking.k8s.io, gateways.gateway.networking.k8s.io, gcpauthzpolicies.networking.gke.io, gcpbackendpolicies.networking.gke.io, gcpgatewaypolicies.networking.gke.io, gcptrafficextensions.networking.gke.io, grpcroutes.gateway.networking.k8s.io, httpfilters.postern.dev, httplisteneroptions.gateway.solo.io, httplistenerpolicies.gateway.kgateway.dev, httproutepolicies.apisix.apache.org, httproutes.gateway.networking.k8s.io, iamauthpolicies.application-networking.k8s.aws, listeneroptions.gateway.solo.io, listenerpolicies.gateway.kgateway.dev, listenersets.gateway.networking.k8s.io, posternparameters.postern.dev, ratelimitpolicies.gateway.nginx.org, ratelimitpolicies.kuadrant.io, ratelimitpolicies.postern.dev, referencegrants.gateway.networking.k8s.io, requestauthentications.security.istio.io, routeoptions.gateway.solo.io, securitypolicies.gateway.envoyproxy.io, serviceimports.multicluster.x-k8s.io, snippetspolicies.gateway.nginx.org, tcproutes.gateway.networking.k8s.io, tlsroutes.gateway.networking.k8s.io, tokenratelimitpolicies.kuadrant.io, trafficpolicies.gateway.kgateway.dev, trafficpolicies.postern.dev, udproutes.gateway.networking.k8s.io, virtualhostoptions.gateway.solo.io, wafpolicies.gateway.nginx.org, wasmplugins.extensions.istio.io, webapplicationfirewallpolicy.alb.networking.azure.io, xbackends.gateway.networking.x-k8s.io, xbackendtrafficpolicies.gateway.networking.x-k8s.io, xtelemetrypolicies.gateway.networking.x-k8s.io]
+    resourceNames: [accesspolicies.postern.dev, agentgatewaypolicies.agentgateway.dev, authorizationpolicies.security.istio.io, authpolicies.kuadrant.io, backendpolicies.postern.dev, backendtlspolicies.gateway.networking.k8s.io, backendtrafficpolicies.gateway.envoyproxy.io, clientsettingspolicies.gateway.nginx.org, clienttrafficpolicies.gateway.envoyproxy.io, envoyextensionpolicies.gateway.envoyproxy.io, envoyfilters.networking.istio.io, envoypatchpolicies.gateway.envoyproxy.io, frontendtlspolicies.alb.networking.azure.io, gatewayclasses.gateway.networking.k8s.io, gateways.gateway.networking.k8s.io, gcpauthzpolicies.networking.gke.io, gcpbackendpolicies.networking.gke.io, gcpgatewaypolicies.networking.gke.io, gcptrafficextensions.networking.gke.io, grpcroutes.gateway.networking.k8s.io, httpfilters.postern.dev, httplisteneroptions.gateway.solo.io, httplistenerpolicies.gateway.kgateway.dev, httproutepolicies.apisix.apache.org, httproutes.gateway.networking.k8s.io, iamauthpolicies.application-networking.k8s.aws, inferencepools.inference.networking.k8s.io, listeneroptions.gateway.solo.io, listenerpolicies.gateway.kgateway.dev, listenersets.gateway.networking.k8s.io, posternparameters.postern.dev, ratelimitpolicies.gateway.nginx.org, ratelimitpolicies.kuadrant.io, ratelimitpolicies.postern.dev, referencegrants.gateway.networking.k8s.io, requestauthentications.security.istio.io, routeoptions.gateway.solo.io, securitypolicies.gateway.envoyproxy.io, serviceimports.multicluster.x-k8s.io, snippetspolicies.gateway.nginx.org, tcproutes.gateway.networking.k8s.io, tlsroutes.gateway.networking.k8s.io, tokenratelimitpolicies.kuadrant.io, trafficpolicies.gateway.kgateway.dev, trafficpolicies.postern.dev, udproutes.gateway.networking.k8s.io, virtualhostoptions.gateway.solo.io, wafpolicies.gateway.nginx.org, wasmplugins.extensions.istio.io, webapplicationfirewallpolicy.alb.networking.azure.io, xbackends.gateway.networking.x-k8s.io, xbackendtrafficpolicies.gateway.networking.x-k8s.io, xtelemetrypolicies.gateway.networking.x-k8s.io]
     verbs: [get]
 ---
 # Source: postern/templates/rbac/status.yaml
@@ -231,6 +234,9 @@ rules:
     verbs: [patch]
   - apiGroups: [gateway.networking.x-k8s.io]
     resources: [xbackends/status, xbackendtrafficpolicies/status, xtelemetrypolicies/status]
+    verbs: [patch]
+  - apiGroups: [inference.networking.k8s.io]
+    resources: [inferencepools/status]
     verbs: [patch]
   - apiGroups: [postern.dev]
     resources: [accesspolicies/status, backendpolicies/status, httpfilters/status, ratelimitpolicies/status, trafficpolicies/status]
@@ -272,6 +278,9 @@ rules:
   - apiGroups: [gateway.networking.x-k8s.io]
     resources: [xbackends, xtelemetrypolicies]
     verbs: [get, list, watch]
+  - apiGroups: [inference.networking.k8s.io]
+    resources: [inferencepools]
+    verbs: [get, list, watch]
   - apiGroups: [postern.dev]
     resources: [accesspolicies, backendpolicies, httpfilters, posternparameters, ratelimitpolicies, trafficpolicies]
     verbs: [get, list, watch]
@@ -296,6 +305,9 @@ rules:
     verbs: [get, list, watch, create, update, patch, delete]
   - apiGroups: [gateway.networking.x-k8s.io]
     resources: [xbackends, xbackendtrafficpolicies, xtelemetrypolicies]
+    verbs: [get, list, watch, create, update, patch, delete]
+  - apiGroups: [inference.networking.k8s.io]
+    resources: [inferencepools]
     verbs: [get, list, watch, create, update, patch, delete]
   - apiGroups: [postern.dev]
     resources: [accesspolicies, backendpolicies, httpfilters, posternparameters, ratelimitpolicies, trafficpolicies]
@@ -322,6 +334,9 @@ rules:
     verbs: [get, list, watch]
   - apiGroups: [gateway.networking.x-k8s.io]
     resources: [xbackends, xbackendtrafficpolicies, xtelemetrypolicies]
+    verbs: [get, list, watch]
+  - apiGroups: [inference.networking.k8s.io]
+    resources: [inferencepools]
     verbs: [get, list, watch]
 ---
 # Source: postern/templates/rbac/authenticator.yaml
@@ -690,7 +705,7 @@ spec:
   description: A data plane of its own for every Gateway, by Postern
 ---
 # Source: postern/templates/admissionpolicy.yaml
-# The operator writes only what belongs to a Gateway or an XBackend.
+# The operator writes only what belongs to a Gateway, an XBackend or an InferencePool.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -723,7 +738,8 @@ spec:
     # label has a hash in place of the end of a long name.
     - expression: >-
         oldObject == null || has(oldObject.metadata.ownerReferences) && oldObject.metadata.ownerReferences.exists(owner,
-        owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.'))
+        owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.')
+        || owner.kind == 'InferencePool' && owner.apiVersion.startsWith('inference.networking.k8s.io/'))
         || object != null && !has(oldObject.metadata.ownerReferences)
         && has(oldObject.metadata.annotations) && 'postern.dev/controller' in oldObject.metadata.annotations
         && oldObject.metadata.annotations['postern.dev/controller'] == "postern.dev/gateway-controller"
@@ -733,18 +749,20 @@ spec:
         'gateway.networking.k8s.io/gateway-name' in oldObject.metadata.labels
         ? owner.kind == 'Gateway'
         && (owner.name == oldObject.metadata.labels['gateway.networking.k8s.io/gateway-name'] || size(owner.name) > 63)
-        : owner.kind == 'XBackend' && oldObject.metadata.name.startsWith('xbackend-'))
-      message: the Postern operator may change or delete only an object that belongs to a Gateway or an XBackend
+        : owner.kind == 'XBackend' && oldObject.metadata.name.startsWith('xbackend-')
+        || owner.kind == 'InferencePool' && oldObject.metadata.name.startsWith('inferencepool-'))
+      message: the Postern operator may change or delete only an object that belongs to a Gateway, an XBackend or an InferencePool
     - expression: >-
         object == null || has(object.metadata.ownerReferences) && object.metadata.ownerReferences.exists(owner,
-        owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.'))
-      message: the Postern operator may create only an object that belongs to a Gateway or an XBackend
+        owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.')
+        || owner.kind == 'InferencePool' && owner.apiVersion.startsWith('inference.networking.k8s.io/'))
+      message: the Postern operator may create only an object that belongs to a Gateway, an XBackend or an InferencePool
     # A pod gets the cloud identity of the ServiceAccount that it is named after, and the most powerful ones are in these namespaces.
     # An existing object cannot change its name, so it may still be updated and deleted.
     - expression: >-
         oldObject != null || !(request.namespace in ["kube-system","kube-public","kube-node-lease"])
       message: >-
-        the Postern operator may not create objects in a system namespace; move the Gateway or XBackend to another namespace,
+        the Postern operator may not create objects in a system namespace; move the Gateway or backend to another namespace,
         or remove this one from the chart value admissionPolicy.systemNamespaces
     # Nodes send the traffic for an external IP to the Service that names it, whoever has the address (CVE-2020-8554).
     - expression: >-

@@ -16,11 +16,17 @@ pub type ManagedRef = (&'static str, ObjectKey);
 /// The prefix of the API groups of the Gateway API. Other APIs have a kind `Gateway`, too.
 const GATEWAY_API_GROUPS: &str = "gateway.networking.";
 
-/// Returns the Gateway or XBackend that owns an object. Every object that the controller manages has such an owner.
+/// The kinds that own the objects that the controller manages.
+pub const OWNER_KINDS: [Kind; 3] = [Kind::Gateway, Kind::XBackend, Kind::InferencePool];
+
+/// Returns the Gateway, XBackend or InferencePool that owns an object. Every object that the controller manages has such an owner.
 pub fn gateway_api_owner(metadata: &ObjectMeta) -> Option<&OwnerReference> {
     metadata.owner_references.iter().flatten().find(|owner| {
-        owner.api_version.starts_with(GATEWAY_API_GROUPS)
-            && (owner.kind == Kind::Gateway || owner.kind == Kind::XBackend)
+        let is_of_group = |kind: &Kind| match kind {
+            Kind::InferencePool => owner.api_version.split('/').next() == Some(kind.group()),
+            _ => owner.api_version.starts_with(GATEWAY_API_GROUPS),
+        };
+        OWNER_KINDS.iter().any(|kind| owner.kind == *kind && is_of_group(kind))
     })
 }
 

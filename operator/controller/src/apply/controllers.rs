@@ -14,6 +14,7 @@ use postern_config::ObjectKey;
 use postern_translate::kinds::{Kind, ObjectRef};
 
 use super::Applier;
+use crate::object::OWNER_KINDS;
 
 /// The store and the trigger channel of the kube-runtime `Controller` for each kind of owner.
 pub struct Controllers(BTreeMap<Kind, Feed>);
@@ -28,7 +29,7 @@ impl Controllers {
     /// Returns the handles that trigger the kube-runtime controllers, and the future that runs the controllers.
     pub fn start(applier: &Arc<Applier>) -> (Self, impl Future<Output = ()> + use<>) {
         let (mut feeds, mut running) = (BTreeMap::new(), Vec::new());
-        for kind in [Kind::Gateway, Kind::XBackend, Kind::GatewayClass] {
+        for kind in OWNER_KINDS.into_iter().chain([Kind::GatewayClass]) {
             let resource = ApiResource::from_gvk(&GroupVersionKind::gvk("", "", kind.as_str()));
             let (mut store, (triggers, triggered)) = (Writer::new(resource.clone()), unbounded());
             store.apply_watcher_event(&Event::InitDone);
@@ -55,7 +56,7 @@ impl Controllers {
         (Self(feeds), join_all(running).map(drop))
     }
 
-    /// Schedules a reconciliation of a Gateway, XBackend or GatewayClass. It starts as soon as none is running for that object.
+    /// Schedules a reconciliation of a Gateway, backend or GatewayClass. It starts as soon as none is running for that object.
     pub fn trigger(&mut self, (kind, key): &ObjectRef) {
         let Some(feed) = self.0.get_mut(kind) else { return };
         let object = feed.name(key);
@@ -64,7 +65,7 @@ impl Controllers {
         let _ = feed.triggers.unbounded_send(object);
     }
 
-    /// Stops retrying the reconciliation of a Gateway, XBackend or GatewayClass.
+    /// Stops retrying the reconciliation of a Gateway, backend or GatewayClass.
     pub fn forget(&mut self, (kind, key): &ObjectRef) {
         let Some(feed) = self.0.get_mut(kind) else { return };
         feed.store.apply_watcher_event(&Event::Delete(feed.name(key)));

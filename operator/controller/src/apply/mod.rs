@@ -1,7 +1,7 @@
 //! Applies workloads: server-side apply of objects that drifted, by the leader only. Objects of others are never touched.
 //!
 //! [`orders`] decides what concerns several Gateways, such as whose rollout is next. A kube-runtime `Controller` then runs
-//! [`reconcile`] for each Gateway, XBackend or class whose inputs have changed, and repeats it until nothing is left to do.
+//! [`reconcile`] for each Gateway, backend or class whose inputs have changed, and repeats it until nothing is left to do.
 
 mod adopt;
 mod budgets;
@@ -72,7 +72,7 @@ struct State {
     records: BTreeMap<ManagedRef, ApplyRecord>,
     /// The Deployments and DaemonSets that are getting a new revision right now. They count as running rollouts.
     writing: BTreeSet<ManagedRef>,
-    /// The retry state of each Gateway, XBackend or GatewayClass whose reconciliation is unfinished.
+    /// The retry state of each Gateway, backend or GatewayClass whose reconciliation is unfinished.
     attempts: BTreeMap<ObjectRef, Attempts>,
 }
 
@@ -189,8 +189,8 @@ fn delete_params(uid: Option<String>) -> DeleteParams {
     DeleteParams::background().preconditions(Preconditions { uid, resource_version: None })
 }
 
-/// Returns the name of the Gateway or XBackend that owns an object of a namespace.
+/// Returns the name of the Gateway or backend that owns an object of a namespace.
 fn owner_name(namespace: &str, owner: &OwnerReference) -> ObjectRef {
-    let kind = if owner.kind == Kind::Gateway { Kind::Gateway } else { Kind::XBackend };
+    let kind = Kind::find(&owner.kind).unwrap_or(Kind::Gateway);
     (kind, ObjectKey::new(namespace, owner.name.as_str()))
 }

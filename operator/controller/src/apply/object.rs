@@ -1,4 +1,4 @@
-//! One object of a workload, or the Service of an XBackend: its desired state, and the server-side apply that writes it.
+//! One object of a workload, or the Service of a backend: its desired state, and the server-side apply that writes it.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -33,13 +33,13 @@ pub struct DesiredObject {
     pub is_dry_run: bool,
     /// The hash of all fields of the object.
     hash: String,
-    /// The Gateway or XBackend that owns the object.
+    /// The Gateway or backend that owns the object.
     owner: OwnerReference,
     value: Value,
 }
 
 impl DesiredObject {
-    /// Returns whether the `present` object has this object's owner, and not an earlier Gateway or XBackend of the same name.
+    /// Returns whether the `present` object has this object's owner, and not an earlier Gateway or backend of the same name.
     fn has_owner_of(&self, present: &ObjectMeta) -> bool {
         present.owner_references.iter().flatten().any(|owner| owner.uid == self.owner.uid)
     }
@@ -91,7 +91,7 @@ pub enum Outcome {
 
 /// Why an object is not as desired.
 pub enum ApplyError {
-    /// The object exists and does not belong to this Gateway or XBackend.
+    /// The object exists and does not belong to this Gateway or backend.
     Foreign,
     /// The object would run pods as a ServiceAccount that is not known to be ours.
     NoAccount,

@@ -17,17 +17,17 @@ use crate::object::{ManagedRef, gateway_api_owner};
 use crate::sync::lock;
 use crate::translate::DesiredState;
 
-/// The inputs that the reconciliations of all Gateways, XBackends and GatewayClasses share.
+/// The inputs that the reconciliations of all Gateways, backends and GatewayClasses share.
 pub struct Orders {
     /// The translated workloads to apply, with the state of the cluster that they come from.
     pub desired: Arc<DesiredState>,
     /// The CA bundle that data planes trust.
     pub ca: Option<String>,
-    /// What to do for each Gateway, XBackend and GatewayClass that has to be reconciled.
+    /// What to do for each Gateway, backend and GatewayClass that has to be reconciled.
     pub by_owner: Arc<BTreeMap<ObjectRef, Order>>,
 }
 
-/// What the reconciliation of one Gateway, XBackend or GatewayClass may do.
+/// What the reconciliation of one Gateway, backend or GatewayClass may do.
 #[derive(Default, PartialEq)]
 pub struct Order {
     /// Whether the Deployment or DaemonSet may be written.
@@ -53,7 +53,7 @@ pub struct Planner {
 }
 
 impl Planner {
-    /// Decides what each Gateway, XBackend and GatewayClass may do, publishes these orders, and triggers the affected
+    /// Decides what each Gateway, backend and GatewayClass may do, publishes these orders, and triggers the affected
     /// reconciliations. Unless `is_forced`, the previous orders are kept if no workload or managed object has changed.
     pub fn follow(
         &mut self,
@@ -144,13 +144,8 @@ impl Planner {
             };
             orders.insert((Kind::Gateway, gateway.clone()), order);
         }
-        orders.extend(
-            desired
-                .translation
-                .pod_selectors
-                .keys()
-                .map(|key| ((Kind::XBackend, key.clone()), Order::default())),
-        );
+        orders
+            .extend(desired.translation.pod_selectors.keys().map(|owner| (owner.clone(), Order::default())));
         for (owner, orphan) in applier.orphans(desired, &withdrawn_budgets) {
             orders.entry(owner).or_default().orphans.push(orphan);
         }
@@ -182,7 +177,7 @@ impl Planner {
     }
 }
 
-/// Returns the Gateways and XBackends whose object, translation or generated objects have changed; `None` if all are affected.
+/// Returns the Gateways and backends whose object, translation or generated objects have changed; `None` if all are affected.
 fn changed_owners(before: &Orders, after: &Orders) -> Option<BTreeSet<ObjectRef>> {
     let (old, new) = (&before.desired, &after.desired);
     if before.ca != after.ca || !has_same_kinds(old, new) {
@@ -197,7 +192,7 @@ fn changed_owners(before: &Orders, after: &Orders) -> Option<BTreeSet<ObjectRef>
     let selectors = new.translation.pod_selectors.iter();
     let selectors =
         selectors.filter(|(key, service)| old.translation.pod_selectors.get(*key) != Some(service));
-    changed.extend(selectors.map(|(key, _)| (Kind::XBackend, key.clone())));
+    changed.extend(selectors.map(|(owner, _)| owner.clone()));
     for change in old.cluster.managed.changes(&new.cluster.managed) {
         let owners = change.values().filter_map(|object| gateway_api_owner(&object.metadata));
         changed.extend(owners.map(|owner| super::owner_name(&change.key.1.namespace, owner)));

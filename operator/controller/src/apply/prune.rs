@@ -1,4 +1,4 @@
-//! Prunes objects of Gateways that are gone or have another class, and Services of XBackends that no route needs. Kubernetes
+//! Prunes objects of Gateways that are gone or have another class, and Services of backends that no route needs. Kubernetes
 //! would collect those of missing owners by their references as well, but may take half a minute for it while the Gateway API is
 //! new to the cluster.
 //!
@@ -36,13 +36,13 @@ enum Cause {
     Unneeded,
     /// The object has no owner reference. It was made for the given Gateway, which does not need it.
     Leftover(OwnerReference),
-    /// The watch does not show the Gateway or XBackend that owns the object. That is no proof: the kind may be missing for a
+    /// The watch does not show the Gateway or backend that owns the object. That is no proof: the kind may be missing for a
     /// moment, or the watch may lag.
     OwnerMissing(OwnerReference),
 }
 
 impl Applier {
-    /// Returns the generated objects that may have to be deleted, each with the Gateway or XBackend that it was made for.
+    /// Returns the generated objects that may have to be deleted, each with the Gateway or backend that it was made for.
     pub(super) fn orphans(
         &self,
         desired: &DesiredState,
@@ -63,7 +63,7 @@ impl Applier {
         all.collect()
     }
 
-    /// Deletes the generated objects that one Gateway or XBackend has left behind. Returns whether nothing is left to do.
+    /// Deletes the generated objects that one Gateway or backend has left behind. Returns whether nothing is left to do.
     pub(super) async fn prune(&self, cluster: &ClusterState, orphans: &[Orphan]) -> bool {
         // Whether an owner is gone is cached by uid: anybody may write owner references, so two owners may have the same name.
         let (mut is_done, mut proofs) = (true, BTreeMap::new());
@@ -104,7 +104,7 @@ impl Applier {
         if is_withdrawn {
             return Some(Cause::Unneeded);
         }
-        if owner.kind == Kind::XBackend {
+        if owner.kind != Kind::Gateway {
             return judge_pod_selector(desired, key, metadata, owner);
         }
         let gateway = ObjectKey::new(key.namespace.as_str(), owner.name.as_str());
@@ -229,21 +229,21 @@ fn awaits_successor(desired: &DesiredState, workload: &Workload, kind: &str, key
         && !successor().is_some_and(|it| has_ready_pod(it))
 }
 
-/// Returns why the Service that selects the pods of an XBackend may have to be deleted, if at all.
+/// Returns why the Service that selects the pods of a backend may have to be deleted, if at all.
 fn judge_pod_selector(
     desired: &DesiredState,
     key: &ObjectKey,
     metadata: &ObjectMeta,
     owner: &OwnerReference,
 ) -> Option<Cause> {
-    let x_backend = ObjectKey::new(key.namespace.as_str(), owner.name.as_str());
-    let object = desired.cluster.objects.x_backends.get(&x_backend);
-    if !object.is_some_and(|object| workload::is_of(metadata, object)) {
+    let backend = owner_name(&key.namespace, owner);
+    let object = desired.cluster.objects.descendant(backend.0, &backend.1);
+    if !object.is_some_and(|object| workload::is_of_any_kind(metadata, object.kind, object.metadata)) {
         return Some(Cause::OwnerMissing(owner.clone()));
     }
-    let wanted = desired.translation.pod_selectors.get(&x_backend);
+    let wanted = desired.translation.pod_selectors.get(&backend);
     let is_needed = wanted.is_some_and(|service| service.metadata.name.as_ref() == Some(&key.name));
-    // While the cluster does not serve Gateways, nobody knows which XBackends their routes need.
+    // While the cluster does not serve Gateways, nobody knows which backends their routes need.
     let is_known = desired.cluster.resources.contains_key(Kind::Gateway.as_str());
     (!is_needed && is_known).then_some(Cause::Unneeded)
 }

@@ -1,4 +1,4 @@
-//! One reconciliation: it brings the objects of a Gateway, an XBackend or a GatewayClass to the desired state.
+//! One reconciliation: it brings the objects of a Gateway, a backend or a GatewayClass to the desired state.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -27,7 +27,7 @@ use crate::watch::ClusterState;
 #[error("some objects are not known to be as desired")]
 pub struct Unfinished;
 
-/// The retry state of a Gateway, XBackend or GatewayClass since all of its objects were last as desired.
+/// The retry state of a Gateway, backend or GatewayClass since all of its objects were last as desired.
 #[derive(Default)]
 pub struct Attempts {
     retries: u32,
@@ -38,11 +38,11 @@ pub struct Attempts {
     budget_error: Option<String>,
 }
 
-/// The objects of one Gateway or XBackend, each with the result of its apply.
+/// The objects of one Gateway or backend, each with the result of its apply.
 pub type Results = Vec<(ManagedRef, Result<Outcome, ApplyError>)>;
 
 impl Applier {
-    /// Reconciles a Gateway, XBackend or GatewayClass according to its newest [`Order`].
+    /// Reconciles a Gateway, backend or GatewayClass according to its newest [`Order`].
     pub(super) async fn reconcile(self: Arc<Self>, owner: ObjectRef) -> Result<Action, Unfinished> {
         let _slot = self.slots.take(&owner.1.namespace).await;
         let orders = {
@@ -114,17 +114,17 @@ impl Applier {
         is_pruned && is_applied
     }
 
-    /// Returns the objects of a Gateway or XBackend to apply now, without those that wait for the rollouts of other Gateways.
+    /// Returns the objects of a Gateway or backend to apply now, without those that wait for the rollouts of other Gateways.
     fn due_objects(
         &self,
-        (kind, key): &ObjectRef,
+        owner @ (kind, key): &ObjectRef,
         Orders { desired, ca, .. }: &Orders,
         order: &Order,
     ) -> Vec<DesiredObject> {
         let (cluster, translation) = (&desired.cluster, &desired.translation);
         if *kind != Kind::Gateway {
             return Vec::from_iter(
-                translation.pod_selectors.get(key).map(|it| desired_object("Service", "v1", json!(it))),
+                translation.pod_selectors.get(owner).map(|it| desired_object("Service", "v1", json!(it))),
             );
         }
         let Some(plan) = translation.plans.get(key) else { return Vec::new() };

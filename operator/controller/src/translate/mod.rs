@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use postern_config::{Config, ObjectKey, SharedMap};
-use postern_translate::kinds::{Kind, ObjectSet};
+use postern_translate::kinds::{Kind, ObjectRef, ObjectSet};
 use postern_translate::snapshot::{Observed, Settings, Snapshot};
 use postern_translate::{LastGood, Notes, Translation, Translator};
 use tokio::sync::watch;
@@ -169,7 +169,7 @@ struct Last {
     /// The revision of the cluster's state that was translated.
     revision: u64,
     observed: Observed,
-    obstacles: BTreeMap<ObjectKey, String>,
+    obstacles: BTreeMap<ObjectRef, String>,
     objects: ObjectSet,
     /// How many objects have been replaced since the translation by versions that need no translation.
     outdated_versions: u64,
@@ -226,11 +226,10 @@ impl Last {
     }
 }
 
-/// Returns the first error of applying each XBackend's Service, by XBackend.
-fn obstacles(errors: &WorkloadErrors) -> BTreeMap<ObjectKey, String> {
-    let of_x_backends = errors.iter().filter(|((kind, _), _)| *kind == Kind::XBackend);
-    let first = of_x_backends.filter_map(|((_, key), errors)| Some((key, errors.values().next()?)));
-    first.map(|(key, error)| (key.clone(), error.clone())).collect()
+/// Returns the first error of applying each backend's Service, by backend.
+fn obstacles(errors: &WorkloadErrors) -> BTreeMap<ObjectRef, String> {
+    let of_backends = errors.iter().filter(|((kind, _), _)| *kind != Kind::Gateway);
+    of_backends.filter_map(|(owner, errors)| Some((owner.clone(), errors.values().next()?.clone()))).collect()
 }
 
 /// Logs each note of the translation once for as long as it holds.

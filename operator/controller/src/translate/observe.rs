@@ -60,7 +60,7 @@ pub type Generations = Arc<BTreeMap<ObjectKey, i64>>;
 /// Acknowledgements by Gateway.
 pub type Acknowledgements = SharedMap<ObjectKey, Acknowledged>;
 
-/// Errors of applying objects, by the Gateway or XBackend that they are for and by the object itself.
+/// Errors of applying objects, by the Gateway or backend that they are for and by the object itself.
 pub type WorkloadErrors = SharedMap<ObjectRef, BTreeMap<ManagedRef, String>>;
 
 /// All that the cluster and data planes report at one instant.

@@ -9,7 +9,9 @@ use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomRe
 use kube::core::GroupVersionKind;
 use kube::core::discovery::ApiResource;
 use kube::{Api, Client, ResourceExt};
-use postern_translate::api::{CERTIFICATES_GROUP, GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP};
+use postern_translate::api::{
+    CERTIFICATES_GROUP, GROUP, INFERENCE_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP,
+};
 use postern_translate::kinds::Kind;
 use postern_translate::minor_version;
 use postern_translate::snapshot::Channel;
@@ -124,6 +126,7 @@ fn log_missing_kinds(kinds: impl Iterator<Item = Kind>, found: &Discovered, miss
             let source = match kind.group() {
                 OWN_GROUP => Some("it comes with the chart postern-crds"),
                 X_GROUP => Some("it comes with the experimental channel of the Gateway API"),
+                INFERENCE_GROUP => Some("it comes with the Gateway API Inference Extension"),
                 MULTICLUSTER_GROUP => {
                     Some("it comes with an implementation of the Multi-Cluster Services API")
                 }

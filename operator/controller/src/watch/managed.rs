@@ -7,7 +7,7 @@ use serde_json::Value;
 /// Where a Deployment and a DaemonSet have the specification of their pods.
 const POD_SPEC: &str = "/spec/template/spec";
 
-/// An object of a workload, or the Service of an XBackend, as the cluster has it.
+/// An object of a workload, or the Service of a backend, as the cluster has it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ManagedObject {
     /// The metadata of the object.

@@ -31,7 +31,7 @@ pub struct ClusterState {
     pub waiting: Option<Arc<Overdue>>,
     /// The arrival time of each namespace's oldest change that is not in `objects` yet.
     pub waiting_since: BTreeMap<String, Instant>,
-    /// The objects that we manage: workloads of Gateways, and Services of XBackends.
+    /// The objects that we manage: workloads of Gateways, and Services of backends.
     pub managed: SharedMap<ManagedRef, Arc<ManagedObject>>,
     /// The API resource of each kind that the cluster serves.
     pub resources: SharedMap<&'static str, ApiResource>,

@@ -28,12 +28,13 @@ const MAX_ANNOTATION: usize = 1024;
 /// The annotation in which `kubectl apply` keeps the whole object.
 pub(super) const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 /// The kinds whose labels are read. Those after the first two can be selected by the `targetSelectors` of policies.
-const LABELED: [Kind; 12] = [
+const LABELED: [Kind; 13] = [
     Kind::EndpointSlice,
     Kind::Namespace,
     Kind::GrpcRoute,
     Kind::Gateway,
     Kind::HttpRoute,
+    Kind::InferencePool,
     Kind::ListenerSet,
     Kind::Service,
     Kind::ServiceImport,
@@ -64,7 +65,7 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
             *data = selector_of_budget(data);
             (metadata.annotations, metadata.labels) = (None, None);
         }
-        // Anybody may set our label. An object that no Gateway or XBackend owns is not ours, so its contents do not matter.
+        // Anybody may set our label. An object that no Gateway or backend owns is not ours, so its contents do not matter.
         Managed(_) if gateway_api_owner(metadata).is_none() => {
             *data = Value::Object(Map::new());
             (metadata.annotations, metadata.labels) = (None, None);

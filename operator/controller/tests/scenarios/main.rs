@@ -11,6 +11,7 @@ mod contention;
 mod convergence;
 mod election;
 mod generated;
+mod inference_pools;
 mod ingresses;
 mod law;
 mod memory;

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use postern_config::ObjectKey;
 use postern_controller_support::Cluster;
+use postern_translate::kinds::Kind;
 use postern_translate::workload::pod_selector_name;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
@@ -29,7 +30,7 @@ fn refer(cluster: &Cluster, to_x_backend: bool) {
 }
 
 fn name() -> String {
-    pod_selector_name(CONTROLLER, &ObjectKey::new("shop", "pods")).name.clone()
+    pod_selector_name(CONTROLLER, Kind::XBackend, &ObjectKey::new("shop", "pods")).name.clone()
 }
 
 fn service(cluster: &Cluster) -> Value {

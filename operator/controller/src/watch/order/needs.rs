@@ -47,7 +47,7 @@ pub fn guards(collection: &Collection) -> impl Iterator<Item = Collection> {
     let kinds = match collection.kind {
         // The policies for a GatewayClass are in the namespace of its parameters.
         Kind::Gateway | Kind::ListenerSet | Kind::Parameters => &GUARD_KINDS[..3],
-        Kind::Service | Kind::ServiceImport | Kind::XBackend => &GUARD_KINDS[3..],
+        kind if kind.as_backend().is_some() => &GUARD_KINDS[3..],
         kind if kind.is_route() => &GUARD_KINDS,
         _ => &[],
     };

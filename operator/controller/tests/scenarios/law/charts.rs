@@ -234,10 +234,18 @@ impl Chart {
             home
         };
         let kind = if self.has("imports", 4) {
-            self.pick("app kind", ["Service", "ServiceImport", "XBackend"])
+            self.pick("app kind", ["Service", "ServiceImport", "XBackend", "InferencePool"])
         } else {
             "Service"
         };
+        if kind == "InferencePool" {
+            return self.add_spec(
+                kind,
+                home,
+                "models",
+                "selector: {matchLabels: {app: models}}, targetPorts: [{number: 80}]",
+            );
+        }
         if kind == "XBackend" {
             let spec =
                 "type: ExternalHostname, externalHostname: {hostname: app.example.com}, port: {number: 80}";

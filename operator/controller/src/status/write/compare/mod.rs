@@ -9,7 +9,7 @@ use std::time::Duration;
 use k8s_openapi::api::networking::v1::IngressStatus;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::{ObjectKey, RouteName};
-use postern_translate::api::{Object, ObjectSpec};
+use postern_translate::api::{Object, ObjectSpec, PolicyStatus, RouteStatus};
 use postern_translate::kinds::{AnyDescendant, AnyRoute, Kind, ObjectRef};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -130,6 +130,11 @@ impl StatusWriter {
         // A policy without an effect on our Gateways loses our entries.
         let wanted =
             desired.translation.statuses.descendants.get(&(kind, key.clone())).cloned().unwrap_or_default();
+        if kind == Kind::InferencePool {
+            let status = status.cloned().map(RouteStatus::from);
+            let wanted = Arc::new(PolicyStatus::clone(&wanted).into());
+            return self.update(desired, Target { kind, key, metadata, status: status.as_ref() }, wanted);
+        }
         self.update(desired, Target { kind, key, metadata, status }, wanted)
     }
 

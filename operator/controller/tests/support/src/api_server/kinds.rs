@@ -21,7 +21,7 @@ const CORE: [(&str, &str); 6] = [
     ("Namespace", "namespaces"),
     ("ServiceAccount", "serviceaccounts"),
 ];
-const OTHERS: [(&str, &str, &str); 23] = [
+const OTHERS: [(&str, &str, &str); 24] = [
     ("apiextensions.k8s.io/v1", "CustomResourceDefinition", "customresourcedefinitions"),
     ("apps/v1", "DaemonSet", "daemonsets"),
     ("apps/v1", "Deployment", "deployments"),
@@ -32,6 +32,7 @@ const OTHERS: [(&str, &str, &str); 23] = [
     ("events.k8s.io/v1", "Event", "events"),
     ("gateway.networking.x-k8s.io/v1alpha1", "XBackend", "xbackends"),
     ("gateway.envoyproxy.io/v1alpha1", "SecurityPolicy", "securitypolicies"),
+    ("inference.networking.k8s.io/v1", "InferencePool", "inferencepools"),
     ("multicluster.x-k8s.io/v1alpha1", "ServiceImport", "serviceimports"),
     ("networking.k8s.io/v1", "Ingress", "ingresses"),
     ("networking.k8s.io/v1", "IngressClass", "ingressclasses"),
