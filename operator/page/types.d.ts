@@ -163,6 +163,7 @@ export interface Share {
   proxyProtocol?: string;
   settings?: Setting[];
   answer?: Answer;
+  picker?: { backend: string; description: string };
   fallback?: Share;
   usesFallback?: boolean;
 }

@@ -1,4 +1,4 @@
-//! Matches EndpointSlices to Services, ServiceImports and XBackends. An XBackend that selects pods has a generated Service.
+//! Matches EndpointSlices to Services, ServiceImports and the backends that select pods, each of which has a generated Service.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -8,10 +8,10 @@ use k8s_openapi::api::discovery::v1::EndpointSlice;
 use postern_config::{BackendKind, ObjectKey};
 pub use postern_explain::ServiceKey;
 use postern_translate::api::SLICE_LABELS;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::relations::services_of;
 use postern_translate::snapshot::CONTROLLER_NAME;
-use postern_translate::workload::pod_selector_name;
+use postern_translate::workload::{pod_selector_name, selecting_backends};
 
 /// Returns the label with which an EndpointSlice names a ServiceImport, or else a Service.
 pub fn label(kind: BackendKind) -> &'static str {
@@ -33,12 +33,11 @@ pub fn services_without_slices(objects: &ObjectSet) -> Vec<ServiceKey> {
     lacking.map(|(kind, key)| (kind, key.clone())).collect()
 }
 
-/// Returns the XBackends that select pods without any EndpointSlice.
-pub fn x_backends_without_slices(objects: &ObjectSet) -> Vec<ObjectKey> {
+/// Returns the XBackends and InferencePools that select pods without any EndpointSlice.
+pub fn selectors_without_slices(objects: &ObjectSet) -> Vec<(Kind, &ObjectKey)> {
     let lacking = LazyCell::new(|| services_without_slices(objects));
-    let lacks =
-        |key: &&ObjectKey| lacking.contains(&(BackendKind::Service, pod_selector_name(CONTROLLER_NAME, key)));
-    objects.x_backends.keys().filter(lacks).cloned().collect()
+    let service = |kind, key| (BackendKind::Service, pod_selector_name(CONTROLLER_NAME, kind, key));
+    selecting_backends(objects).filter(|(kind, key)| lacking.contains(&service(*kind, key))).collect()
 }
 
 /// Returns whether the slice belongs to the Service or ServiceImport.

@@ -55,3 +55,9 @@ export const classes = (...names) => names.filter(Boolean).join(" ");
  * @param {string} host
  */
 export const covers = (hostname, host) => hostname === host || (hostname.startsWith("*") && host.endsWith(hostname.slice(1)));
+
+/**
+ * Says where a setting comes from if no policy decides it.
+ * @param {string} level
+ */
+export const ownOrigin = (level) => (level === "backend" ? "the pool's default" : "the rule's own field");

@@ -1,5 +1,5 @@
 // The tab with the differences of `postern diff`. Each one loads the request that shows it.
-import { PROTECTIONS, classes, count } from "../lib/format.js";
+import { PROTECTIONS, classes, count, ownOrigin } from "../lib/format.js";
 import { html } from "../lib/html.js";
 import { Badge, Empty, List, Loading, Message, Text, Unexamined } from "../parts/basics.js";
 import { hostLabel } from "../topology/nodes.js";
@@ -62,7 +62,7 @@ function describeSetting(setting, other) {
   if (!setting) return ["not set"];
   const text = setting.description.join("; ");
   const value = text === other?.description.join("; ") ? JSON.stringify(setting.value) : text;
-  return [`${value}, from ${setting.policy ?? "the rule's own field"}`];
+  return [`${value}, from ${setting.policy ?? ownOrigin(setting.level)}`];
 }
 
 /** @param {Limit} [limit] */

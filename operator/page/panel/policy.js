@@ -1,5 +1,5 @@
 // Shows what applies to a request or a rule: settings with their origins, guards, limits and backends.
-import { PROTECTIONS, percent } from "../lib/format.js";
+import { PROTECTIONS, ownOrigin, percent } from "../lib/format.js";
 import { html } from "../lib/html.js";
 import { backendId, objectId } from "../lib/selection.js";
 import { Badge, List, Section, Text } from "../parts/basics.js";
@@ -43,7 +43,7 @@ function Settings({ context, kind, settings }) {
     <p class="row"><strong class="mono">${name}</strong>${isEnforced && html`<${Badge} icon="lock">enforced<//>`}</p>
     <${Lines} lines=${description} />
     <p class="muted">
-      ${policy ? html`from ${link(policy)} on the ${LEVELS[level] ?? level}` : "from the rule's own field"}
+      ${policy ? html`from ${link(policy)} on the ${LEVELS[level] ?? level}` : `from ${ownOrigin(level)}`}
       ${overrides?.map((other, index) => html`, ${index === 0 && "overrides "}${link(other)}`)}
     </p>
   `;
@@ -79,6 +79,7 @@ export function Backends({ context, gateway, shares }) {
       forwarded?.host && `forwarded with host ${forwarded.host}`,
       forwarded?.path && `forwarded with path ${forwarded.path}`,
       share.sessionPersistence && `session persistence: ${share.sessionPersistence}`,
+      share.picker && `picker: ${share.picker.backend}, ${share.picker.description}`,
       share.proxyProtocol && `PROXY protocol: ${share.proxyProtocol}`,
     ];
     return html`

@@ -1,4 +1,4 @@
-//! Overrides the endpoints of Services, ServiceImports and XBackends, for `--backend` and the echo backends of `--dev`.
+//! Overrides the endpoints of backends, for `--backend` and the echo backends of `--dev`.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -8,18 +8,18 @@ use std::sync::Arc;
 use k8s_openapi::api::core::v1::ServicePort;
 use k8s_openapi::api::discovery::v1::{Endpoint, EndpointConditions, EndpointPort, EndpointSlice};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_config::{BackendKind, ObjectKey, SharedMap};
+use postern_config::{Backend, BackendKind, ObjectKey, SharedMap};
 use postern_explain::authority;
 use postern_input::slices;
 use postern_translate::Plan;
-use postern_translate::api::{PolicyTargetReference, XBackendProtocol};
+use postern_translate::api::{PolicyTargetReference, PoolProtocol, XBackendProtocol};
 use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::snapshot::CONTROLLER_NAME;
-use postern_translate::workload::pod_selector_name;
+use postern_translate::workload::{pod_selector_name, selecting_backends, sliced_service};
 
 /// A `--backend NAMESPACE/NAME[:PORT]=URL` argument: send requests for a Service there instead of to its
-/// EndpointSlices. `XBackend/NAMESPACE/NAME` stands for the Service that finds the pods of an XBackend, and
-/// `ServiceImport/NAMESPACE/NAME` names a ServiceImport.
+/// EndpointSlices. `XBackend/NAMESPACE/NAME` and `InferencePool/NAMESPACE/NAME` stand for the Service that finds their pods,
+/// and `ServiceImport/NAMESPACE/NAME` names a ServiceImport.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct BackendOverride {
     /// The kind of the backend: `Service` or `ServiceImport`.
@@ -64,10 +64,7 @@ impl FromStr for BackendOverride {
         };
         let (kind, name) = BackendKind::split(service);
         let name: ObjectKey = name.parse().map_err(|_| form)?;
-        let (kind, service) = match kind {
-            BackendKind::XBackend => (BackendKind::Service, pod_selector_name(CONTROLLER_NAME, &name)),
-            BackendKind::Service | BackendKind::ServiceImport => (kind, name),
-        };
+        let (kind, service) = sliced_service(CONTROLLER_NAME, kind, &name);
         let (scheme, rest) = url.split_once("://").ok_or("the URL must start with http:// or h2c://")?;
         let h2c = match scheme {
             "http" => false,
@@ -96,6 +93,20 @@ impl BackendOverride {
 }
 
 impl ServiceEndpoints {
+    /// Adds these endpoints to a list. The addresses of arguments for the same Service and port add up.
+    pub fn add_to(self, all: &mut Vec<Self>) {
+        match all
+            .iter_mut()
+            .find(|it| (it.kind, &it.service, it.port) == (self.kind, &self.service, self.port))
+        {
+            Some(earlier) => {
+                earlier.h2c |= self.h2c;
+                earlier.addresses.extend(self.addresses);
+            }
+            None => all.push(self),
+        }
+    }
+
     /// Replaces the endpoints of the Service in `objects`. Returns `false` if there is no such Service or
     /// port: neither is created, so that routes to them fail as they would in a cluster.
     pub fn apply_to(&self, objects: &mut ObjectSet) -> bool {
@@ -144,15 +155,19 @@ impl ServiceEndpoints {
     /// Turns off TLS for the Service ports whose endpoints are overridden, as by `--backend`, since the new addresses speak
     /// cleartext. `others` names the Service's remaining ports: a TLS policy for the Service is changed to target only those.
     fn remove_tls(&self, objects: &mut ObjectSet, others: &[String]) {
-        let of_pods = objects
-            .x_backends
-            .keys()
-            .find(|key| pod_selector_name(CONTROLLER_NAME, key) == self.service)
-            .cloned();
-        if let Some(x_backend) = of_pods.as_ref().and_then(|key| objects.x_backends.get_mut(key)) {
+        let of_pods = selecting_backends(objects)
+            .find(|(kind, key)| pod_selector_name(CONTROLLER_NAME, *kind, key) == self.service)
+            .map(|(kind, key)| (kind, key.clone()));
+        let of_kind = |wanted: Kind| of_pods.as_ref().filter(|(kind, _)| *kind == wanted).map(|(_, key)| key);
+        if let Some(x_backend) = of_kind(Kind::XBackend).and_then(|key| objects.x_backends.get_mut(key)) {
             let spec = &mut Arc::make_mut(x_backend).spec;
             spec.tls = None;
             spec.protocol = if self.h2c { Some(XBackendProtocol::H2c) } else { spec.protocol.take() };
+        }
+        if let Some(pool) = of_kind(Kind::InferencePool).and_then(|key| objects.inference_pools.get_mut(key))
+            && self.h2c
+        {
+            Arc::make_mut(pool).spec.app_protocol = Some(PoolProtocol::H2c);
         }
         let (namespace, name) = self.service.parts();
         let remaining = |target: &PolicyTargetReference| match target.section() {
@@ -164,8 +179,9 @@ impl ServiceEndpoints {
                 };
                 kept.map(of_port).collect()
             }
-            _ if target.kind == Kind::XBackend
-                && of_pods.as_ref().is_some_and(|key| key.name == target.name) =>
+            _ if of_pods
+                .as_ref()
+                .is_some_and(|(kind, key)| target.kind == *kind && key.name == target.name) =>
             {
                 Vec::new()
             }
@@ -262,17 +278,36 @@ impl ServiceEndpoints {
     }
 }
 
-/// Removes the TLS that BackendPolicies set from the backends at these addresses, which speak cleartext. This edits the
-/// translated configurations instead of the objects, because a BackendPolicy has other settings too, and may select its targets
-/// by labels.
+/// Removes the TLS that BackendPolicies set, and that of pickers, from the backends at these addresses, which speak cleartext. This
+/// edits the translated configurations instead of the objects, because a BackendPolicy has other settings too, and may select its
+/// targets by labels.
 pub fn remove_policy_tls(plans: &mut SharedMap<ObjectKey, Plan>, addresses: &[SocketAddr]) {
     plans.for_each_mut(|_, plan| {
-        let settings = plan.config.backend_settings.clone();
-        for (key, _) in settings.iter().filter(|(_, settings)| settings.origins.contains_key("tls")) {
+        let of_policies =
+            plan.config.backend_settings.iter().filter(|(_, settings)| settings.origins.contains_key("tls"));
+        let pickers = plan.config.backends.keys().filter(|key| key.is_picker());
+        for key in &Vec::from_iter(of_policies.map(|(key, _)| key).chain(pickers).cloned()) {
             let backend = Arc::make_mut(&mut plan.config).backends.get_mut(key);
             if let Some(backend) = backend.filter(|it| it.endpoints.iter().any(|it| addresses.contains(it))) {
                 Arc::make_mut(backend).tls = None;
             }
+        }
+    });
+}
+
+/// Removes the pickers that are echo backends of `--dev`. An echo cannot pick, so every request of its pools would fail.
+pub fn remove_echoing_pickers(plans: &mut SharedMap<ObjectKey, Plan>, echoes: &[SocketAddr]) {
+    plans.for_each_mut(|_, plan| {
+        let is_echo = |key| {
+            plan.config.backends.get(key).is_some_and(|it| it.endpoints.iter().any(|it| echoes.contains(it)))
+        };
+        let pools = plan
+            .config
+            .backends
+            .iter()
+            .filter(|(_, it)| it.picker.as_ref().is_some_and(|it| is_echo(&it.backend)));
+        for (key, pool) in Vec::from_iter(pools.map(|(key, pool)| (key.clone(), Backend::clone(pool)))) {
+            Arc::make_mut(&mut plan.config).backends.insert(key, Arc::new(Backend { picker: None, ..pool }));
         }
     });
 }

@@ -15,10 +15,10 @@ use super::certificate::missing_secrets;
 /// Returns warnings about backends without endpoints and about missing certificates, unless `--acme` orders those.
 pub fn warnings(snapshot: &Snapshot, plans: &SharedMap<ObjectKey, Plan>, has_acme: bool) -> Vec<Notice> {
     let mut lines = Vec::from_iter(without_endpoints(snapshot, plans));
-    lines.extend(slices::x_backends_without_slices(&snapshot.objects).into_iter().map(|key| {
+    lines.extend(slices::selectors_without_slices(&snapshot.objects).into_iter().map(|(kind, key)| {
         warning(
-            &format!("XBackend {key}: its pods are not in the files, so requests for it get 503"),
-            &format!("add --dev for an echo backend, or --backend XBackend/{key}=URL for your own process"),
+            &format!("{kind} {key}: its pods are not in the files, so requests for it get 503"),
+            &format!("add --dev for an echo backend, or --backend {kind}/{key}=URL for your own process"),
         )
     }));
     let secrets = Vec::from_iter(missing_secrets(snapshot, 0).keys().map(ToString::to_string));
@@ -76,7 +76,7 @@ fn without_endpoints(snapshot: &Snapshot, plans: &SharedMap<ObjectKey, Plan>) ->
     let lacking = BTreeSet::from_iter(slices::services_without_slices(&snapshot.objects));
     let backends = plans.values().flat_map(|plan| &plan.config.backends);
     let empty = backends.filter(|(key, backend)| {
-        key.kind != BackendKind::XBackend
+        !key.kind.selects_pods()
             && backend.endpoints.is_empty()
             && backend.external_hostname.is_none()
             && lacking.contains(&service_of(key))

@@ -31,7 +31,7 @@ use super::admin::{Pages, Readiness, SharedPages};
 use super::backends::Backends;
 use super::certificate::SelfSigned;
 use super::data_planes::{AppliedPlans, DataPlanes};
-use super::endpoints::{ServiceEndpoints, remove_policy_tls};
+use super::endpoints::{ServiceEndpoints, remove_echoing_pickers, remove_policy_tls};
 use super::held::Held;
 use super::last_valid::{Candidate, Choice, Findings, LastValid};
 use super::listeners::listeners;
@@ -297,8 +297,9 @@ impl Reloader {
     /// Translates the objects, and removes TLS from the backends of `--backend` and `--dev`, which speak cleartext.
     fn translate(&mut self, snapshot: &Snapshot) -> Translation {
         let mut translation = self.translator.translate(snapshot);
-        let echoes = self.dev.iter().flat_map(|dev| dev.echoes.values());
-        let addresses = self.backends.cleartext.iter().chain(echoes);
+        let echoes = Vec::from_iter(self.dev.iter().flat_map(|dev| dev.echoes.values()).copied());
+        remove_echoing_pickers(&mut translation.plans, &echoes);
+        let addresses = self.backends.cleartext.iter().chain(&echoes);
         remove_policy_tls(&mut translation.plans, &Vec::from_iter(addresses.copied()));
         translation
     }

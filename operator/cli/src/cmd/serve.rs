@@ -77,7 +77,8 @@ pub struct Args {
     #[command(flatten)]
     files: Files,
     /// Send the requests for a Service to this http:// or h2c:// URL instead of its EndpointSlices or cluster IP, without TLS or the
-    /// PROXY protocol. Can be repeated. For other kinds, use XBackend/NAMESPACE/NAME or ServiceImport/NAMESPACE/NAME
+    /// PROXY protocol. Repeat it for several Services, or for several servers of one. For an XBackend, an InferencePool or a
+    /// ServiceImport, use KIND/NAMESPACE/NAME
     #[arg(long, value_name = "NAMESPACE/NAME[:PORT]=URL")]
     backend: Vec<BackendOverride>,
     /// Open a listener port at this local address, as in 80=0.0.0.0:80, for all Gateways or for the one named. Local port 0 picks a

@@ -38,6 +38,8 @@ pub enum Kind<'c> {
     Backend,
     /// The backend given here is unavailable, and its fallback backend gets the request.
     Standby(&'c BackendKey),
+    /// The picker of the InferencePool given here reads the request, body included.
+    Picker(&'c BackendKey),
     /// A mirror backend gets a copy of the request.
     Mirror,
     /// The request's path is below this prefix, so an AccessPolicy sends it to its authorization service instead of the backend.
@@ -120,6 +122,11 @@ impl<'c> Place<'c> {
             exits.push(branch.to(Kind::Backend, Some(backend)));
             exits.extend(
                 self.config
+                    .picker(backend)
+                    .map(|picker| branch.to(Kind::Picker(backend), Some(&picker.backend))),
+            );
+            exits.extend(
+                self.config
                     .standby_of(reference)
                     .map(|standby| branch.to(Kind::Standby(backend), Some(standby))),
             );
@@ -142,7 +149,10 @@ impl<'c> Place<'c> {
 impl<'c> Exit<'c> {
     /// Returns whether this outcome forwards the request to a backend, or responds with content.
     pub fn serves(&self) -> bool {
-        matches!(self.kind, Kind::Backend | Kind::Standby(_) | Kind::Mirror | Kind::Response)
+        matches!(
+            self.kind,
+            Kind::Backend | Kind::Standby(_) | Kind::Picker(_) | Kind::Mirror | Kind::Response
+        )
     }
 
     /// Returns the checks on the way to this outcome that exempt no request: filters and client certificates, but not policies.

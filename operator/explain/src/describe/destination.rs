@@ -2,12 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::mem::discriminant;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::{Service, ServicePort};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
-use postern_config::{BackendKey, BackendKind, Config, ObjectKey, Port, Transport};
+use postern_config::{BackendKey, BackendKind, Config, ObjectKey, Picker, Port, Transport};
+use postern_translate::api::PodSelectorSpec;
 use postern_translate::manifest::PodTemplate;
 use serde::Serialize;
 
@@ -30,6 +32,12 @@ pub(crate) struct Destination {
     /// The port of the selected pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     target_port: Option<IntOrString>,
+    /// The ports of an InferencePool after the first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    further_ports: Vec<IntOrString>,
+    /// The picker of an InferencePool, which reads the requests.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    picker: Option<Picker>,
     /// The addresses that are written in the objects, each as `HOST:PORT`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     addresses: BTreeSet<String>,
@@ -73,6 +81,8 @@ impl Destination {
             key: key.without_filter(),
             selector: BTreeMap::new(),
             target_port: None,
+            further_ports: Vec::new(),
+            picker: config.picker(key).cloned(),
             addresses: backend
                 .iter()
                 .flat_map(|backend| &backend.external_hostname)
@@ -81,12 +91,17 @@ impl Destination {
             endpoints: backend.map(|backend| backend.endpoints.clone()).unwrap_or_default(),
             pods: BTreeSet::new(),
         };
-        if key.kind == BackendKind::XBackend {
-            if let Some(pods) =
-                objects.x_backends.get(&key.object).and_then(|object| object.spec.endpoint_selector.as_ref())
-            {
-                destination.selector.clone_from(&pods.match_labels);
-                destination.target_port = Some(IntOrString::Int(key.port.number.into()));
+        if key.kind.selects_pods() {
+            let pods = match key.kind {
+                BackendKind::XBackend => {
+                    objects.x_backends.get(&key.object).and_then(|object| object.spec.pods())
+                }
+                _ => objects.inference_pools.get(&key.object).and_then(|object| object.spec.pods()),
+            };
+            if let Some((labels, ports)) = pods {
+                let mut ports = ports.into_iter().map(|port| IntOrString::Int(port.into()));
+                destination.selector.clone_from(labels);
+                (destination.target_port, destination.further_ports) = (ports.next(), ports.collect());
             }
         } else if let Some(service) = objects.services.get(&key.object) {
             // A ServiceImport includes the pods of the Service of its name.
@@ -114,16 +129,23 @@ impl Destination {
         all
     }
 
-    /// Resolves the target port in each of these workloads that has it.
+    fn target_ports(&self) -> impl Iterator<Item = &IntOrString> {
+        self.target_port.iter().chain(&self.further_ports)
+    }
+
+    /// Resolves the target ports in each of these workloads that has them.
     fn ports_of(&self, templates: &[Arc<PodTemplate>]) -> BTreeSet<PodPort> {
-        let port = |template: &Arc<PodTemplate>| {
-            let number = match self.target_port.as_ref()? {
+        let port = |template: &Arc<PodTemplate>, port: &IntOrString| {
+            let number = match port {
                 IntOrString::Int(number) => *number,
                 IntOrString::String(name) => *template.ports.get(name)?,
             };
             Some(PodPort { workload: template.key.clone(), kind: template.kind.clone(), number })
         };
-        templates.iter().filter_map(port).collect()
+        templates
+            .iter()
+            .flat_map(|template| self.target_ports().filter_map(move |it| port(template, it)))
+            .collect()
     }
 
     /// Returns what identifies the application. Unlike [`Self::may_overlap`], a common identifier leaves no doubt.
@@ -131,10 +153,10 @@ impl Destination {
         let addresses = self.endpoints.iter().map(ToString::to_string).chain(self.addresses);
         let mut all =
             Vec::from_iter(addresses.map(Landmark::Address).chain(self.pods.into_iter().map(Landmark::Pods)));
-        if let Some(port) = self.target_port {
+        for port in self.target_port.into_iter().chain(self.further_ports) {
             all.push(Landmark::Selector(
                 self.key.object.namespace.clone(),
-                self.selector,
+                self.selector.clone(),
                 format!("{port:?}"),
             ));
         }
@@ -173,13 +195,11 @@ impl Destination {
         if !self.pods.is_empty() && !other.pods.is_empty() {
             return !self.pods.is_disjoint(&other.pods);
         }
-        let may_share_port = match (&self.target_port, &other.target_port) {
-            (None, _) | (_, None) => false,
-            // Only the pods know the number of a named port.
-            (Some(IntOrString::Int(_)), Some(IntOrString::String(_)))
-            | (Some(IntOrString::String(_)), Some(IntOrString::Int(_))) => true,
-            (own, others) => own == others,
-        };
+        // Only the pods know the number of a named port.
+        let may_be_same =
+            |own: &IntOrString, others| own == others || discriminant(own) != discriminant(others);
+        let may_share_port =
+            self.target_ports().any(|own| other.target_ports().any(|others| may_be_same(own, others)));
         let are_known = !self.endpoints.is_empty() && !other.endpoints.is_empty();
         may_share_port
             && !are_known

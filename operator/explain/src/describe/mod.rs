@@ -20,7 +20,7 @@ use std::time::Duration;
 use postern_config::routing::Candidate;
 use postern_config::{
     Backend, BackendKey, BackendRef, BackendTls, Balancing, ClientValidation, Config, Exemption, Fault,
-    Filter, HeaderMatch, Hostname, Http3Offers, Layer4Route, Listener, PathMatch, Port, Protocol,
+    Filter, HeaderMatch, Hostname, Http3Offers, Layer4Route, Listener, PathMatch, Picker, Port, Protocol,
     ProxyProtocol, Retry, RetryBudget, RouteKind, RouteMatch, RouteName, RouteRule, RuleAction,
     SessionPersistence, Target, Timeouts, ValueMatch,
 };
@@ -226,7 +226,7 @@ pub(crate) fn timeouts(rule: &RouteRule) -> Vec<String> {
 #[derive(Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Share {
-    /// `namespace/name:port`, with the kind in front for an XBackend or a ServiceImport; absent if the reference is invalid.
+    /// `namespace/name:port`, with the kind in front unless it is a Service; absent if the reference is invalid.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backend: Option<String>,
     /// The weight as the user wrote it.
@@ -267,6 +267,9 @@ pub struct Share {
     /// The response, if the gateway responds itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answer: Option<Answer>,
+    /// The picker of an InferencePool.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub picker: Option<PickerFacts>,
     /// The standby that replaces the backend when it fails. Its weight and percentage are 0 unless it gets the requests.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub fallback: Option<Box<Share>>,
@@ -279,6 +282,36 @@ impl Share {
     /// Returns the backend, and its standby if that gets the requests.
     pub(crate) fn with_active_standby(&self) -> impl Iterator<Item = &Self> {
         std::iter::once(self).chain(self.fallback.as_deref().filter(|_| self.uses_fallback))
+    }
+}
+
+/// The service that reads each request of an InferencePool, and chooses its endpoint.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct PickerFacts {
+    /// The picker's Service and port.
+    pub backend: String,
+    /// How it is reached, and what happens while it fails.
+    pub description: String,
+}
+
+impl PickerFacts {
+    fn new(config: &Config, picker: &Picker, unknown: &BTreeSet<ServiceKey>) -> Self {
+        let Share { tls, answer, .. } = of_backend(config, &picker.backend, unknown);
+        let state = answer
+            .map_or_else(|| tls.as_ref().map_or("cleartext", BackendTls::summary).into(), |it| it.because);
+        let effect = if picker.fails_open { "the Gateway picks" } else { "requests get 503" };
+        Self {
+            backend: picker.backend.without_filter().to_string(),
+            description: format!("{state}; while it fails, {effect}"),
+        }
+    }
+}
+
+/// Formats `picker: shop/epp:9002, TLS; while it fails, requests get 503`.
+impl std::fmt::Display for PickerFacts {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "picker: {}, {}", self.backend, self.description)
     }
 }
 
@@ -397,12 +430,15 @@ fn without_http(share: Share) -> Share {
     Share { answer, fallback, retry_budget: None, ..share }
 }
 
-/// Returns these backends, each followed by its standby.
-pub(crate) fn with_standbys<'c, 'k: 'c>(
+/// Returns these backends, each followed by its standby and its picker.
+pub(crate) fn with_indirect<'c, 'k: 'c>(
     config: &'c Config,
     keys: impl Iterator<Item = &'k BackendKey>,
 ) -> impl Iterator<Item = &'c BackendKey> {
-    keys.flat_map(move |key| [Some(key), config.standby(key)]).flatten()
+    keys.flat_map(move |key| {
+        [Some(key), config.standby(key), config.picker(key).map(|picker| &picker.backend)]
+    })
+    .flatten()
 }
 
 /// Describes the target of a backendRef with its share of the requests, without the backendRef's filters and session settings.
@@ -439,6 +475,7 @@ fn of_backend(config: &Config, key: &BackendKey, unknown: &BTreeSet<ServiceKey>)
     if let Some(backend) = resource {
         share.preferred = balancing.map(|balancing| Preferred::new(backend, balancing)).unwrap_or_default();
         share.tls = backend.tls.clone();
+        share.picker = backend.picker.as_ref().map(|picker| PickerFacts::new(config, picker, unknown));
         share.proxy_protocol = backend.proxy_protocol;
         share.retry_budget = backend.retry_budget.clone();
         share.answer = backend.fault.as_ref().map(|fault| Answer::fault(503, fault));
@@ -517,7 +554,8 @@ pub fn split(shares: &[Share]) -> String {
         let state = if share.uses_fallback { ", in use" } else { "" };
         let standby = share.fallback.as_ref().and_then(|standby| standby.backend.as_ref());
         let standby = standby.map(|name| format!("(standby {name}{state})"));
-        let parts = [share.backend.clone(), tls, answer, percent, persistence, standby];
+        let picker = share.picker.as_ref().map(|picker| format!("(picker {})", picker.backend));
+        let parts = [share.backend.clone(), tls, answer, percent, persistence, picker, standby];
         parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
     });
     shares.collect::<Vec<_>>().join(", ")

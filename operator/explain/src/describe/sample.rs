@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use http::{HeaderName, HeaderValue};
 use postern_compare::SampleRequest;
-use postern_config::{Config, Hostname, Port, Scheme};
+use postern_config::{Config, Hostname, ModelRouting, Port, Scheme};
 use serde::Serialize;
 
 /// An example request, as it is shown in text and JSON output.
@@ -54,6 +54,20 @@ impl Sample {
         words.extend(self.url.contains(['[', ']', '{', '}']).then(|| String::from("-g")));
         words.push(quoted(&self.url));
         words.join(" ")
+    }
+
+    /// Like [`Self::curl`], under a path of `modelRouting`: the header with the model stands for a body that names it.
+    pub(crate) fn curl_with_model(&self) -> String {
+        let Some((_, model)) = self.headers.iter().find(|(name, _)| *name == ModelRouting::HEADER) else {
+            return self.curl();
+        };
+        // With a body, curl would send a POST.
+        let method = if self.method == "GET" { " -X GET" } else { "" };
+        format!(
+            "{}{method} --json {}",
+            self.curl(),
+            quoted(&serde_json::json!({ "model": model }).to_string())
+        )
     }
 }
 

@@ -186,6 +186,7 @@ fn backend_parts(share: &Share) -> Vec<String> {
     let cluster_ip = share.preferred.is_cluster_ip.then(|| "at its cluster IP".to_owned());
     let all = filters.chain(cluster_ip).chain(tls).chain(persistence).chain(budget).chain(proxy);
     let of_standby = share.fallback.as_deref().map(backend_parts).unwrap_or_default();
+    let all = all.chain(share.picker.iter().map(ToString::to_string));
     all.map(|part| format!("{name} {part}")).chain(of_standby).collect()
 }
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use postern_compare::{ListenerPair, Undecided};
-use postern_config::{BackendKey, Config, TrafficField};
+use postern_config::{BackendKey, Config, ModelRouting, TrafficField};
 use serde_json::json;
 
 use super::reach::{self, Both};
@@ -48,9 +48,10 @@ pub fn compare(
 }
 
 impl SettingChange {
-    /// Returns whether a limit on request bodies is removed or raised.
+    /// Returns whether a limit on request bodies is removed or raised, or `modelRouting` loses a path.
     pub fn may_weaken(&self) -> bool {
-        lost_body_limit([self.old.as_slice(), self.new.as_slice()]).is_some()
+        let settings = [self.old.as_slice(), self.new.as_slice()];
+        lost_body_limit(settings).is_some() || !lost_model_paths(settings).is_empty()
     }
 }
 
@@ -63,6 +64,17 @@ pub(super) fn lost_body_limit(settings: Both<&[Setting]>) -> Option<u64> {
     old.filter(|old| new.is_none_or(|new| new > *old))
 }
 
+/// Returns the old paths of `modelRouting` that the new settings do not cover. A backend may there serve another model than the
+/// one whose rule has checked the request.
+pub(super) fn lost_model_paths(settings: Both<&[Setting]>) -> Vec<String> {
+    let [old, new] = settings.map(|all| {
+        let setting = all.iter().find(|setting| setting.name == TrafficField::ModelRouting.as_str())?;
+        serde_json::from_value::<ModelRouting>(setting.described.value.clone()).ok()
+    });
+    let paths = old.into_iter().flat_map(|old| old.paths);
+    paths.filter(|path| !new.as_ref().is_some_and(|new| new.covers(path))).collect()
+}
+
 fn values(settings: &[Setting]) -> Values {
     let effective = settings.iter().filter(|it| !it.described.is_neutral);
     effective.map(|it| (it.name, Arc::clone(&it.described))).collect()
@@ -73,12 +85,12 @@ fn users(config: &Config) -> BTreeMap<&BackendKey, Vec<String>> {
     let mut users: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (name, route) in &config.routes {
         for rule in &route.rules {
-            describe::with_standbys(config, rule.backends())
+            describe::with_indirect(config, rule.backends())
                 .for_each(|key| users.entry(key).or_default().push(describe::rule(name, rule.index)));
         }
     }
     for (name, route) in &config.layer4_routes {
-        describe::with_standbys(config, route.backends())
+        describe::with_indirect(config, route.backends())
             .for_each(|key| users.entry(key).or_default().push(name.to_string()));
     }
     users

@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv4Addr};
 
 use http::HeaderName;
 use postern_compare::SampleRequest;
-use postern_config::{Guard, RouteName, Scheme, Transport};
+use postern_config::{Guard, ModelRouting, RouteName, Scheme, Transport};
 use postern_dataplane::dry_run::{Assumption, Explainer, Explanation, Question, Step, Verdict};
 use postern_translate::HiddenClients;
 use serde::Serialize;
@@ -56,6 +56,26 @@ enum Peer {
 /// Runs a request that may break the test through the pipeline, and returns it as a counterexample if it gets through. Otherwise
 /// fails with the reason why the test is undecided, since a similar request may still get through.
 pub(super) fn confirm<'c>(
+    scope: &Scope<'c>,
+    pipeline: &Explainer,
+    request: &SampleRequest,
+    exit: &Exit<'c>,
+) -> Result<Counterexample, String> {
+    // The search takes the model's header for arbitrary, but a request can have it only under the paths of `modelRouting`.
+    let routing = scope
+        .config
+        .model_routing(exit.listener_name)
+        .filter(|_| request.headers.contains_key(ModelRouting::HEADER));
+    confirm_as_it_is(scope, pipeline, request, exit).or_else(|undecided| {
+        let prefixes = routing.into_iter().flat_map(|routing| &routing.paths);
+        let paths =
+            prefixes.flat_map(|prefix| [prefix.clone(), format!("{}/x", prefix.trim_end_matches('/'))]);
+        let mut moved = paths.map(|path| SampleRequest { path, ..request.clone() });
+        moved.find_map(|request| confirm_as_it_is(scope, pipeline, &request, exit).ok()).ok_or(undecided)
+    })
+}
+
+fn confirm_as_it_is<'c>(
     scope: &Scope<'c>,
     pipeline: &Explainer,
     request: &SampleRequest,
@@ -145,9 +165,12 @@ fn without_asterisk(request: &SampleRequest) -> SampleRequest {
 
 fn show(scope: &Scope<'_>, request: &SampleRequest, exit: &Exit<'_>) -> Counterexample {
     let sample = Sample::new(&without_asterisk(request), scheme(exit));
+    let names_model =
+        scope.config.model_routing(exit.listener_name).is_some_and(|it| it.covers(&request.path));
     let command = match request.port.transport {
         Transport::Udp => format!("postern route udp://{}:{}", request.host, request.port.number),
         Transport::Tcp if request.path == "*" => sample.curl() + " --request-target '*'",
+        Transport::Tcp if names_model => sample.curl_with_model(),
         Transport::Tcp => sample.curl(),
     };
     let noun = if exit.listener.protocol.is_layer4() { "connection" } else { "request" };
@@ -262,7 +285,9 @@ fn is_served(run: &Explanation, exit: &Exit<'_>) -> bool {
         run.reply.as_ref().filter(|reply| reply.reason.is_none() && run.last_step() >= Step::RuleFilters);
     run.rule.as_ref().map(|(route, index)| (route, *index)) == exit.rule_name()
         && match exit.kind {
-            Kind::Backend | Kind::Standby(_) | Kind::Mirror => is_forwarded && run.service.is_none(),
+            Kind::Backend | Kind::Standby(_) | Kind::Picker(_) | Kind::Mirror => {
+                is_forwarded && run.service.is_none()
+            }
             Kind::Service(_) => is_forwarded && run.service.as_ref() == exit.backend,
             Kind::Nothing | Kind::Refusal => false,
             Kind::Response => reply.is_some(),

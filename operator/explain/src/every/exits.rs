@@ -19,6 +19,7 @@ pub(super) fn describe(exit: &Exit<'_>) -> String {
     let backend = exit.backend.map(ToString::to_string).unwrap_or_default();
     match exit.kind {
         Kind::Backend | Kind::Standby(_) => format!("{rule} sends it to {backend}"),
+        Kind::Picker(pool) => format!("{rule} shows it to {backend}, the picker of {pool}"),
         Kind::Mirror => format!("{rule} mirrors it to {backend}"),
         Kind::Service(prefix) => format!("the `ownPathPrefix` {prefix} sends it to {backend}"),
         Kind::Response | Kind::Nothing | Kind::Refusal => format!("{rule} responds to it"),
@@ -36,5 +37,5 @@ pub(super) fn called(config: &Config) -> impl Iterator<Item = &BackendKey> {
     let of_policies =
         config.access_policies.values().filter_map(|policy| Some(policy.external.as_ref()?.backend()));
     let of_pages = config.traffic_policies.values().flat_map(|policy| policy.backends());
-    describe::with_standbys(config, of_filters.chain(of_policies).chain(of_pages))
+    describe::with_indirect(config, of_filters.chain(of_policies).chain(of_pages))
 }

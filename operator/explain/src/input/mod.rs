@@ -15,7 +15,7 @@ use postern_translate::kinds::{Kind, ObjectRef};
 use postern_translate::manifest::{self, ManifestError, Origin};
 use postern_translate::shadows::{self, Shadows};
 use postern_translate::snapshot::{CONTROLLER_NAME, Snapshot};
-use postern_translate::workload::pod_selector_name;
+use postern_translate::workload::sliced_service;
 
 pub use self::clusters::Clusters;
 pub use self::pods::Pods;
@@ -33,10 +33,7 @@ pub type ServiceKey = (BackendKind, ObjectKey);
 
 /// Returns the Service or ServiceImport whose EndpointSlices have the endpoints of a backend.
 pub fn service_of(BackendKey { kind, object, .. }: &BackendKey) -> ServiceKey {
-    match kind {
-        BackendKind::Service | BackendKind::ServiceImport => (*kind, object.clone()),
-        BackendKind::XBackend => (BackendKind::Service, pod_selector_name(CONTROLLER_NAME, object)),
-    }
+    sliced_service(CONTROLLER_NAME, *kind, object)
 }
 
 /// Objects and their translation.

@@ -54,6 +54,8 @@ listed_kinds! {
         UnlistedHeaders,
         /// A rule removes a client's header that its backend trusts.
         RemovedIdentity,
+        /// A rule matches the header with the model, and clients can set it.
+        ClaimedModel,
         /// A Gateway relies on a default that decides which clients pass.
         DecidingDefault,
         /// A rate limit counts each connection separately.

@@ -1,11 +1,12 @@
-//! Rules and matches that no request reaches.
+//! Rules and matches that no request reaches, or that read a header which is not what it seems.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_compare::Obscured;
-use postern_config::RouteName;
 use postern_config::routing::{Candidate, ListenerTable, RouteTable};
+use postern_config::{ModelRouting, RouteName};
 use postern_dataplane::dry_run::is_always_removed;
+use postern_translate::Plan;
 
 use super::{Audited, Finding, FindingKind, Linted};
 use crate::describe::{self, sample};
@@ -112,6 +113,34 @@ pub(super) fn on_removed_headers(linted: &Linted) -> Vec<Finding> {
                     );
                     findings.push(linted.of_rule(FindingKind::Unreached, name, rule.index, fact, hint));
                 }
+            }
+        }
+    }
+    findings
+}
+
+/// Finds the rules that match the header with the model on a listener where nothing sets it.
+pub(super) fn on_claimed_models(linted: &Linted) -> Vec<Finding> {
+    let (header, hint) = (ModelRouting::HEADER, "set `modelRouting` in a TrafficPolicy for the Gateway");
+    let mut findings = Vec::new();
+    for (gateway, Plan { config, .. }) in &linted.input.translation.plans {
+        let is_set = |name: &str| {
+            let mut filters = config.listeners.get(name).into_iter().flat_map(|listener| &listener.filters);
+            config.model_routing(name).is_some() || filters.any(|filter| filter.replaces_header(header))
+        };
+        for (name, route) in &config.routes {
+            for rule in route
+                .rules
+                .iter()
+                .filter(|rule| rule.matched_headers().any(|it| it.eq_ignore_ascii_case(header)))
+            {
+                let mut listeners = route.attachments.iter().map(|attachment| &attachment.listener);
+                let Some(listener) = listeners.find(|listener| !is_set(listener)) else { continue };
+                let fact = format!(
+                    "it matches the header `{header}`, which nothing sets on listener {listener} of Gateway {gateway}, so a client \
+                     can name one model there and another in the body"
+                );
+                findings.push(linted.of_rule(FindingKind::ClaimedModel, name, rule.index, fact, hint));
             }
         }
     }

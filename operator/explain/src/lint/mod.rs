@@ -137,6 +137,7 @@ impl Linted<'_> {
         // warnings, which do not change the exit code.
         warnings.extend(backendless::check(self));
         warnings.extend(matches::on_removed_headers(self));
+        warnings.extend(matches::on_claimed_models(self));
         warnings.extend(side_effects::check(self));
         warnings.extend(caches::check(self));
         warnings.extend(access::defaults::check(self));

@@ -1,4 +1,4 @@
-//! BackendPolicies and HTTPFilters that turn off the verification of a backend's certificate.
+//! BackendPolicies, HTTPFilters and InferencePools with which a backend's certificate is not verified.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,9 +7,11 @@ use postern_translate::kinds::Kind;
 
 use super::{Finding, FindingKind, Linted};
 
-/// Finds the policies with `verify: None` and the filters with `verify: false` that apply to a backend of a Gateway.
+/// Finds the policies with `verify: None` and the filters with `verify: false` that apply to a backend of a Gateway, and the pools
+/// whose picker has no TLS policy.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let (mut backends, mut filters) = (BTreeMap::<ObjectKey, BTreeSet<String>>::new(), BTreeSet::new());
+    let mut pools = BTreeSet::new();
     for config in linted.input.translation.plans.values().map(|plan| &plan.config) {
         for (key, backend) in &config.backends {
             if backend.tls.as_ref().is_none_or(|tls| tls.verify != Some(LeafCheck::None)) {
@@ -18,6 +20,13 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
             let policy = config.backend_settings.get(key).and_then(|settings| settings.origins.get("tls"));
             match policy.and_then(|name| name.parse().ok()) {
                 Some(policy) => _ = backends.entry(policy).or_default().insert(key.to_string()),
+                None if key.is_picker() => {
+                    let users = config
+                        .backends
+                        .keys()
+                        .filter(|pool| config.picker(pool).is_some_and(|it| it.backend == *key));
+                    pools.extend(users.map(|pool| &pool.object));
+                }
                 None => filters.extend(key.filter.as_deref()),
             }
         }
@@ -42,5 +51,18 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
             hint,
         )
     });
-    findings.chain(of_filters).collect()
+    let fact =
+        "the picker's certificate is not verified, so an attacker on the network can read the requests";
+    let hint = "give the picker's Service a BackendTLSPolicy, or pin its certificate with a BackendPolicy";
+    let of_pools = pools.into_iter().map(|pool| {
+        linted.finding(
+            FindingKind::UnverifiedBackend,
+            Kind::InferencePool,
+            pool,
+            "spec.endpointPickerRef",
+            fact,
+            hint,
+        )
+    });
+    findings.chain(of_filters).chain(of_pools).collect()
 }

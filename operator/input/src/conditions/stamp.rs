@@ -9,7 +9,7 @@ pub use postern_controller::conditions::now;
 use postern_controller::conditions::set_transition_times;
 use postern_translate::Statuses;
 use postern_translate::api::{Condition, ListenerStatus, PolicyStatus, RouteStatus, StatusEntry};
-use postern_translate::kinds::{ObjectSet, Objects};
+use postern_translate::kinds::{Kind, ObjectSet, Objects};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -129,7 +129,11 @@ pub fn list(
         let ours = statuses.descendants.get(&(descendant.kind, descendant.key.clone()));
         let present = descendant.status.map(|present| &present.ancestors);
         let status = joined(controller, ours.map(|ours| &ours.ancestors), present);
-        items.push(item(&descendant.object, status.map(|ancestors| PolicyStatus { ancestors }).as_ref()));
+        let status = status.map(|ancestors| PolicyStatus { ancestors });
+        items.push(match descendant.kind {
+            Kind::InferencePool => item(&descendant.object, status.map(RouteStatus::from).as_ref()),
+            _ => item(&descendant.object, status.as_ref()),
+        });
     }
     json!({ "apiVersion": "v1", "kind": "List", "metadata": {}, "items": items })
 }

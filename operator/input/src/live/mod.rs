@@ -32,7 +32,7 @@ use postern_translate::kinds::{Foreign, Invalid, Kind, ObjectRef, ObjectSet};
 use postern_translate::relations::{Need, Reference};
 use postern_translate::snapshot::{Absence, CONTROLLER_NAME, Claim, Settings, Snapshot};
 use postern_translate::unread::{self, NotUnderstood};
-use postern_translate::workload::pod_selector_name;
+use postern_translate::workload::{pod_selector_name, selecting_backends};
 
 use self::access::{Connection, unanswered};
 use self::list::{Limit, list, summary};
@@ -441,13 +441,12 @@ impl Reading {
         let unread = slices::services_without_slices(&self.objects).into_iter();
         let unread = unread.filter(|(_, service)| !self.may_read(Kind::EndpointSlice, &service.namespace));
         let mut unknown = BTreeSet::from_iter(made_up.chain(unread));
-        // The name of the Service that selects an XBackend's pods depends on the controller name. Commands look that Service up
+        // The name of the Service that selects a backend's pods depends on the controller name. Commands look that Service up
         // under the default controller name, so it is listed under that name too.
-        for key in self.objects.x_backends.keys() {
-            if unknown
-                .contains(&(BackendKind::Service, pod_selector_name(&self.settings.controller_name, key)))
-            {
-                unknown.insert((BackendKind::Service, pod_selector_name(CONTROLLER_NAME, key)));
+        for (kind, key) in selecting_backends(&self.objects) {
+            let service = |controller| (BackendKind::Service, pod_selector_name(controller, kind, key));
+            if unknown.contains(&service(&self.settings.controller_name)) {
+                unknown.insert(service(CONTROLLER_NAME));
             }
         }
         unknown

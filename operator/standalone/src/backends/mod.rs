@@ -56,8 +56,11 @@ impl Backends {
                 .replace_slices(objects);
         }
         self.cleartext.clear();
+        let mut all = Vec::new();
         for backend in &self.overrides {
-            let endpoints = backend.at(self.names.addresses(&backend.host, backend.host_port));
+            backend.at(self.names.addresses(&backend.host, backend.host_port)).add_to(&mut all);
+        }
+        for endpoints in all {
             self.cleartext.extend(&endpoints.addresses);
             if !endpoints.apply_to(objects) {
                 lines.push(unused(&endpoints, objects));

@@ -215,6 +215,10 @@ fn losses(old_plan: &Plan, new_plan: &Plan, new_objects: &ObjectSet) -> Vec<Stri
         if now.request_body > before.request_body {
             all.push(format!("{rule:?} accepts larger bodies"));
         }
+        let mut paths = old.model_routing(&rule.0).into_iter().flat_map(|routing| &routing.paths);
+        if paths.any(|path| !new.model_routing(&rule.0).is_some_and(|routing| routing.covers(path))) {
+            all.push(format!("{rule:?} gets bodies whose model is not read"));
+        }
         if now.cached > before.cached {
             all.push(format!("{rule:?} caches more"));
         }

@@ -1,13 +1,13 @@
 //! Makes the checks that need only the objects, whether those come from files or from a cluster.
 
-use postern_config::{BackendKind, ObjectKey};
+use postern_config::ObjectKey;
 use postern_explain::describe::service_of;
 use postern_input::Input;
 use postern_input::conditions::{Finding, causes, is_unhealthy, subject};
 use postern_translate::Conditions;
 use postern_translate::api::Condition;
 use postern_translate::kinds::Kind;
-use postern_translate::workload::{GATEWAY_LABEL, pod_selector_name};
+use postern_translate::workload::{GATEWAY_LABEL, sliced_service};
 
 use super::report::{Check, Problem};
 
@@ -121,10 +121,7 @@ fn backends(input: &Input, shows: &impl Fn(&str) -> bool) -> Check {
             && backend.endpoints.is_empty()
     });
     let problems = empty.map(|(key, _)| {
-        let (kind, service) = match key.kind {
-            BackendKind::XBackend => (BackendKind::Service, pod_selector_name(&input.snapshot.settings.controller_name, &key.object)),
-            _ => service_of(key),
-        };
+        let (kind, service) = sliced_service(&input.snapshot.settings.controller_name, key.kind, &key.object);
         let has_standby = input.translation.plans.values().any(|plan| plan.config.standby(key).is_some());
         let effect = if has_standby { "depend on its standby" } else { "get 503" };
         let message = format!(

@@ -43,6 +43,7 @@ fn title(step: Step) -> &'static str {
     match step {
         Step::Head => "head",
         Step::ListenerFilters => "listener filters",
+        Step::Model => "model",
         Step::Routing => "routing",
         Step::Guards => "guards",
         Step::GrpcWeb => "gRPC-Web",

@@ -154,6 +154,7 @@ fn add_backend(columns: &mut Columns, share: &Share, role: &str) {
     share.preferred.lines().into_iter().for_each(|line| columns.line(line));
     share.tls.iter().for_each(|tls| columns.line(format!("TLS: {tls}")));
     share.proxy_protocol.iter().for_each(|version| columns.line(format!("PROXY protocol: {version}")));
+    share.picker.iter().for_each(|picker| columns.line(picker.to_string()));
     share.retry_budget.iter().for_each(|budget| columns.line(format!("retries: {budget}")));
     // The setting `tls` is already printed above.
     for setting in share.settings.iter().filter(|it| it.name != "tls") {

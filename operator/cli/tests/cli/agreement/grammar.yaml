@@ -354,4 +354,5 @@ notGenerated:
     [external.grpc, .signIn, .useStatus, .responseRewrite]
   translation turns it into the same configuration as a field that is generated:
     [.targetSelectors, .entryPerUser, basic.secretRef.namespace, BackendPolicy.protocol, oidc.clientID]
+  it reads the body, which an explanation lacks: [.modelRouting]
   it is valid only for responses: [request.statuses]

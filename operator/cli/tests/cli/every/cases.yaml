@@ -44,6 +44,32 @@ cases:
     test: *login
     code: 1
     prints: ["shop/debug rule 0 sends it to shop/admin:80\n    curl -X PUT -H 'x-debug: 1' http://other.example/\n"]
+  - name: model in the body
+    objects:
+      - {kind: TrafficPolicy, name: models, spec: {targetRefs: *onGateway, modelRouting: {paths: [/v1]}}}
+      - kind: HTTPRoute
+        name: model
+        spec: {parentRefs: *edge, rules: [{matches: [{headers: [{name: x-gateway-model-name, value: big}]}], backendRefs: [*admin]}]}
+    test: *login
+    code: 1
+    prints: ["shop/model rule 0 sends it to shop/admin:80", "/v1 -X GET --json '{\"model\":\"big\"}'"]
+  - name: picker of an open pool
+    objects:
+      - &pool
+        kind: InferencePool
+        name: llama
+        spec: {selector: {matchLabels: {app: llama}}, targetPorts: [{number: 8000}], endpointPickerRef: {name: admin, port: {number: 80}}}
+      - kind: HTTPRoute
+        name: web
+        spec: {parentRefs: *edge, rules: &toPool [{backendRefs: [{group: inference.networking.k8s.io, kind: InferencePool, name: llama}]}]}
+    test: *login
+    code: 1
+    prints: ["shows it to shop/admin@picker:80, the picker of InferencePool/shop/llama:8000"]
+  - name: picker of a protected pool
+    objects: [*pool, {kind: HTTPRoute, name: admin, spec: {parentRefs: *edge, hostnames: [a.test], rules: *toPool}}]
+    test: *login
+    code: 0
+    prints: [1 of 1 tests passed]
   - name: exemptions of two policies
     objects:
       - {kind: AccessPolicy, name: staff, spec: {targetRefs: *onRoute, authentication: *key, exempt: [{path: {value: /admin/up}}]}}

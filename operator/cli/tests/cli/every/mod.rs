@@ -24,6 +24,7 @@ fn folder(name: &str, objects: &[Value]) -> Folder {
     {
         let version = match object["kind"].as_str().expect("a kind") {
             "Service" => "v1",
+            "InferencePool" => "inference.networking.k8s.io/v1",
             "Ingress" => "networking.k8s.io/v1",
             kind if kind.ends_with("Policy") || kind == "HTTPFilter" => "postern.dev/v1alpha1",
             _ => "gateway.networking.k8s.io/v1",

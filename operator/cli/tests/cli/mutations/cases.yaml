@@ -526,6 +526,23 @@ cases:
         name: open
         spec: {parentRefs: *web, hostnames: [shop.test], rules: [{backendRefs: [{group: gateway.networking.x-k8s.io, kind: XBackend, name: own}]}]}
     pinned: [change XBackend own/spec/endpointSelector/matchLabels/a]
+  - name: pool
+    objects:
+      - kind: InferencePool
+        name: own
+        spec:
+          selector: {matchLabels: {a: b}}
+          targetPorts: [{number: 8000}, {number: 8001}]
+          appProtocol: http
+          endpointPickerRef: {group: "", kind: Service, name: app, port: {number: 80}, failureMode: FailClose}
+    beside:
+      - kind: HTTPRoute
+        name: open
+        spec: {parentRefs: *web, hostnames: [shop.test], rules: [{backendRefs: [{group: inference.networking.k8s.io, kind: InferencePool, name: own}]}]}
+    pinned: [change InferencePool own/spec/selector/matchLabels/a, remove InferencePool own/spec/endpointPickerRef]
+  - name: models
+    objects: [{kind: TrafficPolicy, name: own, spec: {targetRefs: *onGateway, modelRouting: {paths: [/v1, /v2]}}}]
+    pinned: [remove TrafficPolicy own/spec/modelRouting]
   - name: more of tracing
     objects:
       - kind: PosternParameters

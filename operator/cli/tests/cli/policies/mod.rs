@@ -6,6 +6,7 @@ mod changes;
 mod cluster;
 mod explain;
 mod limits;
+mod models;
 mod recipes;
 mod serve;
 mod standbys;

@@ -22,7 +22,7 @@ pub(super) fn describe(
     match name {
         "loadBalancing" => settings.load_balancing.as_ref().map(load_balancing),
         "health" => settings.health.as_ref().map(health),
-        "limits" => settings.limits.as_ref().map(limits),
+        "limits" => settings.limits.as_ref().map(|own| limits(own, settings.balances_by_prefix())),
         "connection" => settings.connection.as_ref().map(connection),
         "fallback" => settings.fallback.as_ref().map(fallback),
         "protocol" => {
@@ -47,6 +47,7 @@ fn load_balancing(balancing: &LoadBalancing) -> Described {
     let (algorithm, hash_on) = match &balancing.algorithm {
         Algorithm::LeastRequest => ("LeastRequest", None),
         Algorithm::RoundRobin => ("RoundRobin", None),
+        Algorithm::Prefix => ("Prefix", None),
         Algorithm::ConsistentHash(on) => {
             ("ConsistentHash", Some(Vec::from_iter(on.iter().map(ToString::to_string))))
         }
@@ -115,6 +116,7 @@ fn ejection(
 
 fn limits(
     BackendLimits { connections, requests, pending, pending_timeout, is_per_endpoint }: &BackendLimits,
+    balances_by_prefix: bool,
 ) -> Described {
     let per = if *is_per_endpoint { "Endpoint" } else { "Backend" };
     let timeout = pending_timeout.map(duration);
@@ -127,7 +129,9 @@ fn limits(
         requests.map(|it| format!("{it} requests")),
     ]);
     let text = text.map(|text| format!("{text} per {}, {pending} pending{wait}", per.to_lowercase()));
-    Described::new(value, text, "no limits")
+    let is_shared = balances_by_prefix && *is_per_endpoint && requests.is_some();
+    let shared = is_shared.then(|| "the requests of all replicas count together".to_owned());
+    Described::new(value, text.into_iter().chain(shared), "no limits")
 }
 
 fn connection(settings: &ConnectionSettings) -> Described {

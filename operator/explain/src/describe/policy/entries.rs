@@ -120,7 +120,7 @@ impl Policies<'_> {
         let settings = self.of_rule(listener, rule);
         let of_listener = self.config.listeners.get(listener).into_iter().flat_map(|it| &it.filters);
         let of_rule =
-            rule.into_iter().flat_map(|(_, rule)| describe::with_standbys(self.config, rule.backends()));
+            rule.into_iter().flat_map(|(_, rule)| describe::with_indirect(self.config, rule.backends()));
         let errors = self.decider(&settings, TrafficField::ErrorResponses);
         let of_errors = errors.into_iter().flat_map(|(_, policy)| policy.backends());
         let backends =
@@ -135,7 +135,7 @@ impl Policies<'_> {
     pub fn applied_to_layer4(&self, listener: &str, name: &RouteName, route: &Layer4Route) -> Applied {
         let access = if_covered(self.layer4_access(listener, name));
         Applied {
-            backends: self.backend_entries(describe::with_standbys(self.config, route.backends())),
+            backends: self.backend_entries(describe::with_indirect(self.config, route.backends())),
             access,
             ..Applied::default()
         }

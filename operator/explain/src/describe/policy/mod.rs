@@ -13,8 +13,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use postern_config::{
-    BackendKey, Config, DefaultRetry, DefaultTimeouts, ObjectKey, PolicyName, RouteName, RouteRule,
-    RuleAction, TrafficField, TrafficPolicy, inherit,
+    BackendKey, BackendKind, Config, DefaultRetry, DefaultTimeouts, ObjectKey, PolicyName, RouteName,
+    RouteRule, RuleAction, TrafficField, TrafficPolicy, inherit,
 };
 use postern_translate::kinds::{Kind, ObjectSet};
 use serde::Serialize;
@@ -35,7 +35,7 @@ pub struct Setting {
     /// The value of the setting.
     #[serde(flatten)]
     pub described: Arc<Described>,
-    /// The policy that decides the setting; absent for a field of the rule itself.
+    /// The policy that decides the setting; absent for a field of the rule itself, and for the default of an InferencePool.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub policy: Option<PolicyName>,
     /// What the deciding policy is attached to.
@@ -82,7 +82,10 @@ impl Setting {
 
     /// Says where the setting comes from: `shop/defaults (Gateway, enforced)`, or `the rule's own field`.
     pub fn origin(&self) -> String {
-        let Some(policy) = &self.policy else { return "the rule's own field".into() };
+        let Some(policy) = &self.policy else {
+            return if self.level == Level::Backend { "the pool's default" } else { "the rule's own field" }
+                .into();
+        };
         let level = match self.level {
             Level::GatewayClass => "GatewayClass",
             Level::Gateway => "Gateway",
@@ -139,14 +142,19 @@ impl<'a> Policies<'a> {
         }));
         let own = rule.map(|(route, rule)| own_fields(config, route, rule)).unwrap_or_default();
         let setting = |field: TrafficField| {
-            let setters = levels.iter().flatten().filter(|(.., policy)| policy.sets(field));
+            // The model is read before a rule is selected.
+            let applies = |(level, ..): &&(Level, _, _)| {
+                field != TrafficField::ModelRouting || ![Level::Route, Level::Rule].contains(level)
+            };
+            let levels = levels.iter().map(|level| level.iter().filter(applies));
+            let setters = levels.clone().flatten().filter(|(.., policy)| policy.sets(field));
             let mut overrides = BTreeSet::from_iter(setters.map(|(_, name, _)| (*name).clone()));
             let name = field.as_str();
             if let Some(described) = traffic::describe(&own, field) {
                 let (described, level) = (Arc::new(described), Level::Rule);
                 return Some(Setting { name, described, policy: None, level, is_enforced: false, overrides });
             }
-            let found = inherit(&levels, |(_, name, policy)| {
+            let found = inherit(levels, |(_, name, policy)| {
                 Some((self.describe(name, policy, field)?, policy.enforce.contains(&field)))
             })?;
             let (level, policy, _) = *found.policy;
@@ -158,7 +166,7 @@ impl<'a> Policies<'a> {
         // replaces it with an error page.
         let has_pages = || setting(TrafficField::ErrorResponses).is_some_and(|it| !it.described.is_neutral);
         let applies = |field: &TrafficField| match field {
-            TrafficField::ResponseHeaders | TrafficField::ErrorResponses => true,
+            TrafficField::ResponseHeaders | TrafficField::ErrorResponses | TrafficField::ModelRouting => true,
             TrafficField::Compression => rule.is_some() || has_pages(),
             _ => rule.is_some(),
         };
@@ -181,9 +189,13 @@ impl<'a> Policies<'a> {
         let find = || {
             let covering = self.backend_policies(key);
             let setting = |name: &'static str| {
-                let policy = settings.origins.get(name)?;
-                let decider = covering.iter().find(|it| it.name == *policy);
-                let others = covering.iter().filter(|it| it.name != *policy && !it.spec[name].is_null());
+                let policy = settings.origins.get(name);
+                if policy.is_none() && (key.kind, name) != (BackendKind::InferencePool, "loadBalancing") {
+                    return None;
+                }
+                let decider = covering.iter().find(|it| Some(&it.name) == policy);
+                let others =
+                    covering.iter().filter(|it| Some(&it.name) != policy && !it.spec[name].is_null());
                 let enforced = decider.and_then(|it| it.spec["enforce"].as_array());
                 let backend = self.config.backends.get(key).map(Arc::as_ref);
                 let described =
@@ -191,7 +203,7 @@ impl<'a> Policies<'a> {
                 Some(Setting {
                     name,
                     described: Arc::new(described),
-                    policy: Some(policy.clone()),
+                    policy: policy.cloned(),
                     level: decider.map_or(Level::Backend, |it| it.level),
                     is_enforced: enforced.is_some_and(|names| names.iter().any(|it| it == name)),
                     overrides: others.map(|it| it.name.clone()).collect(),

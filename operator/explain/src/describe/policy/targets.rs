@@ -111,7 +111,7 @@ impl Policies<'_> {
                 self.objects.services.get(object).and_then(|it| it.spec.as_ref()?.ports.as_ref())
             }
             BackendKind::ServiceImport => self.objects.service_imports.get(object).map(|it| &it.spec.ports),
-            BackendKind::XBackend => None,
+            BackendKind::XBackend | BackendKind::InferencePool => None,
         };
         let Some(ports) = ports else { return Vec::new() };
         let number = Some(port.number.to_string())

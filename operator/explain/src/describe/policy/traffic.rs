@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use postern_config::{
     BackendChoice, Body, Compression, ComputedHeader, DefaultRetry, DefaultTimeouts, ErrorAction,
-    ErrorResponse, ErrorSource, HeaderModifier, ResponseCache, Timeouts, TrafficField, TrafficPolicy,
+    ErrorResponse, ErrorSource, HeaderModifier, ModelRouting, ResponseCache, Timeouts, TrafficField,
+    TrafficPolicy,
 };
 use ring::digest::{SHA256, digest};
 use serde_json::{Value, json};
@@ -32,6 +33,7 @@ pub(super) fn describe(policy: &TrafficPolicy, field: TrafficField) -> Option<De
         }),
         TrafficField::Compression => policy.compression.as_ref().map(compression),
         TrafficField::Cache => policy.cache.as_ref().map(cache),
+        TrafficField::ModelRouting => policy.model_routing.as_ref().map(model_routing),
         TrafficField::ResponseHeaders => {
             policy.response_headers.as_ref().map(|it| response_headers(it, &policy.computed_headers))
         }
@@ -60,6 +62,12 @@ fn balancing(choice: &BackendChoice) -> Described {
         parts.push(format!("session cookie with {}", Vec::from_iter(attributes).join(", ")));
     }
     Described::new(value, parts, "by weight")
+}
+
+fn model_routing(ModelRouting { paths }: &ModelRouting) -> Described {
+    let (header, list) = (ModelRouting::HEADER, paths.join(", "));
+    let text = format!("{header} stands for the body's model under {list}, and is removed elsewhere");
+    Described::new(json!({ "paths": paths }), [text], "")
 }
 
 fn request_buffer(bytes: u64, only_without_length: bool) -> Described {

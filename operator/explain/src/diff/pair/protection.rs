@@ -15,7 +15,7 @@ use crate::describe::strictness::Requests;
 use crate::describe::timeouts;
 use crate::diff::headline::{Headline, Side, opens_exit};
 use crate::diff::limits;
-use crate::diff::settings::lost_body_limit;
+use crate::diff::settings::{lost_body_limit, lost_model_paths};
 
 /// Describes why the new rule may admit requests that the old rule refused; `None` if no check is lost.
 pub(super) fn lost_checks(takers @ [old, new]: [&Taker<'_>; 2], facts: &[Facts<'_>; 2]) -> Option<String> {
@@ -52,7 +52,7 @@ fn side<'t>(Taker { place, matched, .. }: &Taker<'t>) -> Side<'t> {
 pub(crate) fn refuse_alike([old, new]: [&Taker<'_>; 2]) -> bool {
     let limits = |taker: &Taker<'_>| {
         let mut settings = taker.settings();
-        settings.retain(|setting| ["requestBody", "timeouts"].contains(&setting.name));
+        settings.retain(|setting| ["modelRouting", "requestBody", "timeouts"].contains(&setting.name));
         (
             Vec::from_iter(settings.into_iter().map(|setting| setting.described)),
             taker.place.rule.map(timeouts),
@@ -94,7 +94,7 @@ fn differ_only_in_stand_ins(takers @ [old, new]: [&Taker<'_>; 2], facts: &[Facts
         && old.place.protection(|_| false) <= new.place.protection(|_| false)
 }
 
-/// Describes the rate limits and the body limit that are removed or raised.
+/// Describes the rate limits and the body limit that are removed or raised, and the lost paths of `modelRouting`.
 pub(super) fn lost_limits(takers: [&Taker<'_>; 2], settings: &[Vec<Setting>; 2]) -> Vec<String> {
     let [old, new] = takers.map(|Taker { place, .. }| {
         covering(place.config, place.listener_name, place.route.zip(place.rule.map(|rule| rule.index)))
@@ -109,5 +109,7 @@ pub(super) fn lost_limits(takers: [&Taker<'_>; 2], settings: &[Vec<Setting>; 2])
     {
         lost.push(format!("was requestBody.max: {}", size(before)));
     }
+    let paths = lost_model_paths(settings.each_ref().map(Vec::as_slice));
+    lost.extend((!paths.is_empty()).then(|| format!("was modelRouting.paths: {}", paths.join(", "))));
     lost
 }

@@ -24,6 +24,7 @@ const PROTECTING: &[(&str, &str)] = &[
     ("PosternParameters", "spec.dataPlane.trustedProxies"),
     ("RateLimitPolicy", "spec"),
     ("TrafficPolicy", "spec.cache"),
+    ("TrafficPolicy", "spec.modelRouting"),
     ("TrafficPolicy", "spec.requestBody"),
     ("XBackend", "spec.tls"),
 ];

@@ -69,6 +69,7 @@ fn of_finding(kind: FindingKind) -> Vec<Verdict> {
             GatewayApi("a name has one object, and the last definition is applied")
         }
         FindingKind::UnlistedHeaders => GatewayApi("an empty `allowedResponseHeaders` means all headers"),
+        FindingKind::ClaimedModel => GatewayApi("a header match reads the header of the request"),
         FindingKind::Unreached | FindingKind::Tie => GatewayApi("the order of precedence of matches"),
 
         FindingKind::WideExemption | FindingKind::ExemptHost => Asked("`exempt` or `trustedAddresses`"),
