@@ -5,7 +5,8 @@ use super::policies::Targets;
 use crate::kinds::parse;
 use crate::types::{ModelRoutingSettings, TrafficPolicySpec, TrafficSetting};
 
-/// Returns whether an invalid TrafficPolicy may have the setting `modelRouting`.
+/// Returns whether an invalid TrafficPolicy may have the setting `modelRouting`. If that line is lost, `paths` ends up in any
+/// other setting.
 pub(super) fn may_be_set(policy: &Unread) -> bool {
     policy.keys.has_any(&["modelRouting", "paths"])
 }

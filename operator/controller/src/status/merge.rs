@@ -221,7 +221,11 @@ fn merge_entries<E: StatusEntry>(
     now: Timestamp,
     max: usize,
 ) -> Vec<E> {
-    let is_ours = |entry: &E| entry.controller_name() == controller;
+    let is_ours = |entry: &E| match entry.controller_name() {
+        // Before v1.1, the CRD of InferencePool drops the name.
+        "" => desired.iter().any(|it| it.reference() == entry.reference()),
+        name => name == controller,
+    };
     let mut ours = desired.to_vec();
     for entry in &mut ours {
         let before = present.iter().find(|before| is_ours(before) && before.reference() == entry.reference());
@@ -234,7 +238,9 @@ fn merge_entries<E: StatusEntry>(
         if !is_ours(before) {
             all.push(before.clone());
         } else if let Some(at) = ours.iter().position(|entry| entry.reference() == before.reference()) {
-            all.push(ours.remove(at));
+            let mut entry = before.clone();
+            *entry.conditions_mut() = std::mem::take(ours.remove(at).conditions_mut());
+            all.push(entry);
         }
     }
     all.append(&mut ours);

@@ -114,6 +114,20 @@ async fn pool_loses_its_service_and_only_our_entry_with_the_last_route() {
     running.until("the Service is gone", |it| it.get("services", "shop", &name()).is_null()).await;
 }
 
+#[tokio::test]
+async fn entry_that_has_lost_the_name_of_its_controller_is_updated_in_place() {
+    let (cluster, running) = shop_with_pool().await;
+    cluster.change("inferencepools", "shop", "llama", |it| {
+        it["status"]["parents"][0].as_object_mut().expect("an entry").remove("controllerName");
+    });
+    cluster.remove("services", "shop", "epp");
+    let is_unresolved =
+        |it: &Cluster| condition(&parents(it)[0]["conditions"], "ResolvedRefs").starts_with("False");
+    running.until("the entry is updated", is_unresolved).await;
+    running.at_rest().await;
+    assert_eq!(parents(&cluster).as_array().map(Vec::len), Some(1));
+}
+
 #[tokio::test(start_paused = true)]
 async fn pool_is_served_once_its_kind_is_installed() {
     let cluster = Cluster::default();

@@ -486,6 +486,11 @@ fn of_backend(config: &Config, key: &BackendKey, unknown: &BTreeSet<ServiceKey>)
             endpoints.is_empty().then(|| Answer::new(503, format!("no endpoint of {key} is ready")));
         share.endpoints = Some(endpoints);
     }
+    if let Some(picker) = resource.and_then(|it| it.picker.as_ref()).filter(|it| !it.fails_open) {
+        let failure = of_backend(config, &picker.backend, unknown).answer;
+        share.answer =
+            share.answer.or(failure.map(|it| Answer::new(503, format!("its picker fails: {}", it.because))));
+    }
     Share { backend: Some(key.to_string()), ..share }
 }
 

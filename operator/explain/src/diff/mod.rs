@@ -21,7 +21,7 @@ mod ways_in;
 
 use std::collections::BTreeSet;
 
-use postern_config::{Config, ObjectKey};
+use postern_config::{BackendKey, BackendKind, Config, ObjectKey};
 use postern_translate::kinds::Kind;
 
 pub use self::access::AccessChange;
@@ -65,4 +65,9 @@ pub fn compare(versions: [&Input; 2], namespace: Option<&str>) -> Vec<GatewayVie
 /// Returns whether an object is only a placeholder, whose content must not be compared. The Secrets of a cluster are never read.
 fn is_unread(input: &Input, kind: Kind, key: &ObjectKey) -> bool {
     (kind == Kind::Secret && input.is_live()) || input.assumed.contains(&(kind, key.clone()))
+}
+
+/// Returns whether a backend is a Service that the files only refer to.
+fn is_placeholder(input: &Input, key: &BackendKey) -> bool {
+    key.kind == BackendKind::Service && is_unread(input, Kind::Service, &key.object)
 }

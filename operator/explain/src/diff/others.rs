@@ -9,8 +9,8 @@ use postern_translate::Plan;
 use postern_translate::kinds::Kind;
 
 use super::fields::{self, Fields};
-use super::is_unread;
 use super::trust::TrustChange;
+use super::{is_placeholder, is_unread};
 use crate::certificates::leaf;
 use crate::describe::destination::Destination;
 use crate::input::Input;
@@ -98,7 +98,7 @@ pub fn compare(inputs: [&Input; 2], gateway: &ObjectKey, plans: [&Plan; 2]) -> V
 /// some, because a version without them may just not have been given its EndpointSlices. Nothing is compared for a placeholder
 /// Service.
 fn destinations(versions: [Version<'_>; 2], key: &BackendKey) -> [Fields; 2] {
-    if versions.iter().any(|version| is_unread(version.input, Kind::Service, &key.object)) {
+    if versions.iter().any(|version| is_placeholder(version.input, key)) {
         return Default::default();
     }
     let both = versions.map(|version| Destination::new(version.input, &version.plan.config, key));

@@ -7,8 +7,10 @@ use postern_config::routing::{Candidate, ListenerTable, RouteTable};
 use postern_config::{ModelRouting, RouteName};
 use postern_dataplane::dry_run::is_always_removed;
 use postern_translate::Plan;
+use postern_translate::kinds::Kind;
 
 use super::{Audited, Finding, FindingKind, Linted};
+use crate::describe::access::Place;
 use crate::describe::{self, sample};
 use crate::input::tables::pod_settings;
 
@@ -119,28 +121,45 @@ pub(super) fn on_removed_headers(linted: &Linted) -> Vec<Finding> {
     findings
 }
 
-/// Finds the rules that match the header with the model on a listener where nothing sets it.
+/// Finds the rules of routes and AccessPolicies that match the header with the model on a listener where nothing sets it.
 pub(super) fn on_claimed_models(linted: &Linted) -> Vec<Finding> {
     let (header, hint) = (ModelRouting::HEADER, "set `modelRouting` in a TrafficPolicy for the Gateway");
-    let mut findings = Vec::new();
+    let (about, mut findings) = (FindingKind::ClaimedModel, Vec::new());
     for (gateway, Plan { config, .. }) in &linted.input.translation.plans {
         let is_set = |name: &str| {
             let mut filters = config.listeners.get(name).into_iter().flat_map(|listener| &listener.filters);
             config.model_routing(name).is_some() || filters.any(|filter| filter.replaces_header(header))
         };
-        for (name, route) in &config.routes {
-            for rule in route
-                .rules
-                .iter()
-                .filter(|rule| rule.matched_headers().any(|it| it.eq_ignore_ascii_case(header)))
-            {
-                let mut listeners = route.attachments.iter().map(|attachment| &attachment.listener);
-                let Some(listener) = listeners.find(|listener| !is_set(listener)) else { continue };
-                let fact = format!(
+        let mut seen = BTreeSet::new();
+        for (route, listener, place) in
+            Place::all(config).into_iter().filter(|(_, listener, _)| !is_set(listener))
+        {
+            let fact = || {
+                format!(
                     "it matches the header `{header}`, which nothing sets on listener {listener} of Gateway {gateway}, so a client \
-                     can name one model there and another in the body"
-                );
-                findings.push(linted.of_rule(FindingKind::ClaimedModel, name, rule.index, fact, hint));
+                 can name one model there and another in the body"
+                )
+            };
+            if let Some(rule) = place.rule
+                && rule.matched_headers().any(|it| it.eq_ignore_ascii_case(header))
+                && seen.insert(format!("{route} {}", rule.index))
+            {
+                findings.push(linted.of_rule(about, route, rule.index, fact(), hint));
+            }
+            for guard in place.enforced() {
+                if guard.policy.header_conditions().any(|it| it.name.eq_ignore_ascii_case(header))
+                    && let Ok(key) = guard.name.parse()
+                    && seen.insert(guard.name.into())
+                {
+                    findings.push(linted.finding(
+                        about,
+                        Kind::AccessPolicy,
+                        &key,
+                        "spec.authorization",
+                        fact(),
+                        hint,
+                    ));
+                }
             }
         }
     }

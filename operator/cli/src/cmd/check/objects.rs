@@ -123,7 +123,14 @@ fn backends(input: &Input, shows: &impl Fn(&str) -> bool) -> Check {
     let problems = empty.map(|(key, _)| {
         let (kind, service) = sliced_service(&input.snapshot.settings.controller_name, key.kind, &key.object);
         let has_standby = input.translation.plans.values().any(|plan| plan.config.standby(key).is_some());
-        let effect = if has_standby { "depend on its standby" } else { "get 503" };
+        let mut pickers = backends.iter().filter_map(|(_, pool)| pool.picker.as_ref()).filter(|it| it.backend == **key);
+        let effect = if has_standby {
+            "depend on its standby"
+        } else if pickers.clone().next().is_some() && pickers.all(|it| it.fails_open) {
+            "are balanced without this picker"
+        } else {
+            "get 503"
+        };
         let message = format!(
             "no endpoint is ready, so requests {effect}: see `kubectl get endpointslices --namespace {} --selector {}={}`",
             service.namespace, postern_input::slices::label(kind), service.name

@@ -91,6 +91,49 @@ fn lint_reports_a_model_that_clients_can_claim_and_an_unverified_picker() {
 }
 
 #[test]
+fn lint_reports_a_guard_that_reads_a_claimed_model() {
+    let guard = "---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata: {name: small, namespace: ai}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: web}]
+  authorization: {allow: [{headers: [{name: X-Gateway-Model-Name, anyOf: [small]}]}]}
+";
+    let folder = folder("guard", "modelRouting: {paths: [/v1, /v2]}", "compression: {}");
+    folder.write("guard.yaml", guard);
+    let count = |name| {
+        printed(&format!("lint -f @/{name}.yaml -f @/guard.yaml"), &folder)
+            .matches("which nothing sets")
+            .count()
+    };
+    assert_eq!(["old", "new"].map(count), [0, 2]);
+}
+
+#[test]
+fn picker_without_endpoints_refuses_only_if_it_fails_closed() {
+    let slice = "
+apiVersion: discovery.k8s.io/v1
+kind: EndpointSlice
+metadata: {name: epp, namespace: ai, labels: {kubernetes.io/service-name: epp}}
+addressType: IPv4
+endpoints: []
+";
+    let folder = folder("closed", "{number: 9002}}", "{number: 9002}, failureMode: FailOpen}");
+    folder.write("slice.yaml", slice);
+    let both = |command: &str| {
+        ["old", "new"].map(|name| printed(&format!("{command} -f @/{name}.yaml -f @/slice.yaml"), &folder))
+    };
+    let [closed, open] = both("route http://ai.test/health");
+    assert!(closed.contains("its picker fails") && !open.contains("its picker fails"), "{closed}{open}");
+    let [closed, open] = both("check");
+    assert!(
+        closed.contains("requests get 503") && open.contains("balanced without this picker"),
+        "{closed}{open}"
+    );
+}
+
+#[test]
 fn status_of_a_pool_has_parents() {
     let text = printed("status -o json -f @/old.yaml", &folder("status", PICKER, ""));
     let pool =
@@ -115,7 +158,7 @@ fn repeated_backend_flag_gives_a_pool_several_servers() {
     let servers = ["a", "b"].map(|name| {
         Backend::start(move |mut peer| {
             peer.request().expect("a request");
-            peer.send(&format!("HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: 1\r\n\r\n{name}"));
+            peer.send(format!("HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: 1\r\n\r\n{name}"));
         })
     });
     let [a, b] =

@@ -14,7 +14,7 @@ use super::{Aspect, Taker, nginx, take, to_value};
 use crate::describe::destination::Destination;
 use crate::describe::policy::Setting;
 use crate::describe::{self, service_of};
-use crate::diff::{is_unread, trust};
+use crate::diff::{is_placeholder, is_unread, trust};
 
 /// The parameters of data planes that no request depends on.
 const OF_OPERATION: [&str; 6] =
@@ -152,7 +152,7 @@ impl<'t> Facts<'t> {
     /// Returns where a backend leads, without the parts that either version does not know, so that those are no difference.
     fn destination(&self, key: &BackendKey) -> Value {
         let (takers, service) = ([self.own, self.other], service_of(key));
-        if takers.iter().any(|taker| is_unread(taker.input, Kind::Service, &key.object)) {
+        if takers.iter().any(|taker| is_placeholder(taker.input, key)) {
             return Value::Null;
         }
         let destination = Destination::new(self.own.input, self.own.place.config, key);

@@ -62,7 +62,7 @@ impl<'a> Request<'a> {
         let text = |text| Value { kind: Some(Kind::StringValue(text)) };
         let values =
             Vec::from_iter(pool.endpoints().iter().map(|endpoint| text(endpoint.address.to_string())));
-        let subset = (!values.is_empty()).then(|| Kind::ListValue(ListValue { values }));
+        let subset = (!values.is_empty()).then_some(Kind::ListValue(ListValue { values }));
         let hint =
             subset.map(|it| metadata("envoy.lb.subset_hint", "x-gateway-destination-endpoint-subset", it));
         let first = ProcessingRequest {
