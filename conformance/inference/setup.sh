@@ -1,5 +1,5 @@
 # Starts the cluster unless it runs, and installs Postern, the CRD of InferencePool, and the images that the suite names. A
-# cluster that it has started is removed on exit. Source it in the top folder. It sets `programs`, `crd`, and both images.
+# cluster that it has started is removed on exit. Source it in the top folder. It sets `compiled`, `crd`, and both images.
 source e2e/tools.sh
 
 module=conformance/inference
@@ -9,7 +9,7 @@ compile() {
   go_build "$1" $module tool
   run_go -C $module test -c -o "$1/suite" .
 }
-programs=$(atomically "$tools/inference-$(cat $module/{go.mod,go.sum,*.go} | digest)" compile)
+compiled=$(atomically "$tools/inference-$(cat $module/{go.mod,go.sum,*.go} | digest)" compile)
 
 folder_of() { run_go -C $module list -f '{{.Module.Dir}}' "$1"; }
 crd=$(folder_of $extension/api/v1)/config/crd/bases/inference.networking.k8s.io_inferencepools.yaml
@@ -33,5 +33,5 @@ e2e/cluster kubectl wait --for condition=Established crd/inferencepools.inferenc
 # Another cluster pulls them. `e2e/cluster up` has compiled the echo server.
 if [ -z "${KUBECONFIG:-}" ]; then
   e2e/cluster image "$echo_image" /echo-basic "$tools/../cluster/bin/echo-basic=/echo-basic"
-  e2e/cluster image "$picker_image" /lwepp "$programs/lwepp=/lwepp"
+  e2e/cluster image "$picker_image" /lwepp "$compiled/lwepp=/lwepp"
 fi

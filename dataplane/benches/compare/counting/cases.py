@@ -49,8 +49,12 @@ def authenticated(method: Manifest, entries: dict[str, str], headers: dict[str, 
 def of_class(case: Case) -> Case:
     """The same case, with policies that target the GatewayClass."""
     target = {"group": "gateway.networking.k8s.io", "kind": "GatewayClass", "name": "postern"}
-    moved = [it | {"spec": it["spec"] | {"targetRefs": [target]}} if "spec" in it else it for it in case.objects]
-    return case._replace(objects=moved)
+
+    def moved(it: Manifest) -> Manifest:
+        spec = it.get("spec")
+        return it | {"spec": spec | {"targetRefs": [target]}} if isinstance(spec, dict) else it
+
+    return case._replace(objects=[moved(it) for it in case.objects])
 
 
 def scenarios() -> dict[str, Case]:
