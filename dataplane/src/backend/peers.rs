@@ -190,8 +190,8 @@ impl Peers {
     }
 
     fn backend(&self, id: u64) -> Option<Arc<Backend>> {
-        let lineage = lock(&self.placements.known).backends.get(&id)?.lineage.upgrade()?;
-        lineage.version()
+        let backend = lock(&self.placements.known).backends.get(&id)?.backend.clone();
+        backend.upgrade()
     }
 }
 

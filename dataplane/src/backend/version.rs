@@ -2,7 +2,7 @@
 
 use std::hash::BuildHasher as _;
 use std::net::SocketAddr;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use postern_config::{BackendKey, BackendKind, BackendSettings, ExternalHostname, ProxyProtocol, Transport};
@@ -72,6 +72,21 @@ pub(crate) struct BackendIndex(pub(crate) usize);
 /// How long a model server may be silent. It sends nothing before the end of a response that is not streamed, and the client libraries
 /// of OpenAI and Anthropic wait as long.
 const MODEL_IDLE: Duration = Duration::from_secs(600);
+
+/// Leads to the latest version of a backend, and keeps none alive.
+#[derive(Clone, Default)]
+pub(super) struct WeakBackend(Weak<Lineage>);
+
+impl WeakBackend {
+    pub(super) fn of(backend: &Backend) -> Self {
+        Self(Arc::downgrade(&backend.lineage))
+    }
+
+    /// Returns the latest version; `None` if the backend has left the configuration, and no request holds it.
+    pub(super) fn upgrade(&self) -> Option<Arc<Backend>> {
+        self.0.upgrade()?.version()
+    }
+}
 
 impl Backend {
     pub(crate) fn new(

@@ -24,6 +24,7 @@ pub(crate) use self::prompt::Prompt;
 use self::prompt::size;
 use crate::backend::Backend;
 use crate::backend::endpoints::Endpoint;
+use crate::backend::version::WeakBackend;
 use crate::codec::model_request::ModelRequest;
 
 /// The algorithm for one backend.
@@ -49,7 +50,7 @@ impl Backend {
         let backend = id(self.name.as_bytes());
         let mut known = lock(&placements.known);
         let servers = known.backends.entry(backend).or_default();
-        servers.lineage = Arc::downgrade(&before.lineage);
+        servers.backend = WeakBackend::of(before);
         let mut kept = std::mem::take(&mut servers.all);
         let ids = self.endpoints().iter().map(|endpoint| endpoint_id(endpoint.address));
         servers.all = ids.map(|id| (id, kept.remove(&id).unwrap_or_default())).collect();

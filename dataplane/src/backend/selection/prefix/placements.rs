@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::fmt;
 use std::hash::{BuildHasher as _, RandomState};
-use std::sync::{Mutex, Weak};
+use std::sync::Mutex;
 use std::time::Instant;
 
 use foldhash::HashMap;
@@ -15,7 +15,7 @@ use tokio::sync::Notify;
 
 use super::index::{Index, holder};
 use super::prompt::{Prompt, size};
-use crate::backend::Lineage;
+use crate::backend::version::WeakBackend;
 
 /// The placements of all backends with the algorithm `Prefix`. Its lock may be taken under that of a queue, never the other way.
 pub(crate) struct Placements {
@@ -38,7 +38,7 @@ pub(in crate::backend) struct Known {
 /// The model servers of one backend.
 #[derive(Default)]
 pub(in crate::backend) struct Servers {
-    pub(in crate::backend) lineage: Weak<Lineage>,
+    pub(in crate::backend) backend: WeakBackend,
     /// By the ID of the endpoint.
     pub(super) all: HashMap<u32, Server>,
     /// Since when the first requests in the queues of the other replicas wait.

@@ -32,8 +32,18 @@ const DATA_PLANE_LAYERS: &[&str] = &[
 ];
 
 /// The modules of the data plane's `backend`, in the same way. `lib` is its `mod.rs`.
-const BACKEND_LAYERS: &[&str] =
-    &["resolver", "endpoints", "selection", "admission", "connections", "lineage", "version", "lib"];
+const BACKEND_LAYERS: &[&str] = &[
+    "resolver",
+    "endpoints",
+    "selection",
+    "admission",
+    "connections",
+    "lineage",
+    "peers",
+    "picker",
+    "version",
+    "lib",
+];
 
 /// Maximum number of source files directly in one folder.
 const MAX_FILES: usize = 20;
