@@ -11,6 +11,7 @@ pub(crate) struct Weighted<T> {
     /// Each item with the cumulative weight up to and including its own. Empty if none has a weight.
     entries: Box<[(u64, T)]>,
     position: AtomicU64,
+    is_random: bool,
     /// The index of the item that has all the weight; beyond the end if there is no such item.
     only: usize,
 }
@@ -29,13 +30,19 @@ impl<T> Weighted<T> {
         entries.retain(|_| sum > 0);
         let first = entries.iter().position(|(upto, _)| *upto > 0);
         let only = first.filter(|first| entries[*first].0 == sum).unwrap_or(usize::MAX);
-        Self { entries: entries.into(), only, position: AtomicU64::new(fastrand::u64(..)) }
+        Self { entries: entries.into(), only, position: AtomicU64::new(fastrand::u64(..)), is_random: false }
+    }
+
+    /// Makes each choice independent of the earlier ones, if `is_random`.
+    pub(crate) fn at_random(self, is_random: bool) -> Self {
+        Self { is_random, ..self }
     }
 
     /// Returns the next choice; `None` if no item has a weight.
     pub(crate) fn choose(&self) -> Option<&T> {
         match self.entries.get(self.only) {
             Some((_, only)) => Some(only),
+            None if self.is_random => self.at(fastrand::u64(..)),
             None => self.at(self.position.fetch_add(STEP, Relaxed)),
         }
     }

@@ -281,7 +281,11 @@ impl Compiler {
                         backend.filters.iter().any(|filter| matches!(filter, config::Filter::Credential(_)));
                     (backend.weight, BackendRef { target, protocol, filters, persistence, has_credential })
                 };
+                // The conformance suite of InferencePool expects a pool with a minor weight to get several requests in a row.
+                let mut keys = backends.iter().filter_map(|backend| backend.target.backend());
+                let has_pool = keys.any(|key| key.kind == config::BackendKind::InferencePool);
                 let backends = Weighted::new(backends.iter().zip(1..).map(backend_ref).collect::<Vec<_>>());
+                let backends = backends.at_random(has_pool);
                 Behavior::Forward(Forward {
                     may_wait: rule_filters.wait() || backends.all().any(|backend| backend.filters.wait()),
                     filters: rule_filters,

@@ -151,3 +151,21 @@ fn pool_with_another_algorithm_follows_that() {
     let chosen = (0..20).map(|number| gateway.ask(&post("/same", JSON, &chat(number, 4000))).body);
     assert_eq!(BTreeSet::from_iter(chosen).len(), 1);
 }
+
+#[test]
+fn pool_with_a_minor_weight_gets_its_share_and_sometimes_several_requests_in_a_row() {
+    const CANARY: &str = "InferencePool/ai/canary:8000";
+    let (main, canary) = (server(), server());
+    let mut config = pool([main.address()]);
+    config["backends"][CANARY] = json!({ "endpoints": [canary.address()] });
+    config["routes"]["HTTPRoute/shop/web"]["rules"][0]["action"]["backends"] = json!([
+        { "target": { "backend": POOL }, "weight": 70 },
+        { "target": { "backend": CANARY }, "weight": 30 },
+    ]);
+    let gateway = Gateway::with(|_| (), config);
+    let name = canary.address().to_string();
+    let is_canary = Vec::from_iter((0..400).map(|_| gateway.ask(&post("/", JSON, "{}")).body == name));
+    let count = is_canary.iter().filter(|is_canary| **is_canary).count();
+    assert!((65..=175).contains(&count), "{count} of 400");
+    assert!(is_canary.windows(2).any(|run| run == [true; 2]));
+}
