@@ -31,7 +31,7 @@ def parse() -> argparse.Namespace:
     add("--rate", type=float, default=0, help="send this many requests per second, instead of searching for the highest rate")
     add("--seconds", type=int, default=25, help="for which each rate is measured (%(default)s)")
     add("--seed", type=int, default=1, help="of the prompts and of their times (%(default)s)")
-    add("--jobs", type=int, default=7, help="trials of Postern at once (%(default)s), and half as many of the rivals")
+    add("--jobs", type=int, default=4, help="trials of Postern at once (%(default)s), and half as many of the rivals")
     add("--results", type=Path, metavar="JSON", help="add the results to this file, and also show those that it has")
     add("--keep", action="store_true", help="leave the cluster running. One that was running before always stays")
     options = parser.parse_args()
