@@ -123,18 +123,21 @@ impl Literals<'_> {
             {
                 found.entry(matching).or_insert_with(|| path.clone());
             }
-            let literal = if is_literal { self.next(&path) } else { HashSet::default() };
+            let literal = if is_literal { self.next(&path) } else { Vec::new() };
             // An exact path or prefix may distinguish bytes that the automaton treats alike.
             let alphabet = if is_literal { &self.alphabet } else { &automaton.alphabet };
+            let (is_prefix, mut last) = (path.len() == prefix.len(), None);
             for &byte in alphabet.iter().filter(|byte| is_example(byte)) {
                 // A prefix is followed by a slash, and the paths below a longer prefix belong to that prefix.
-                if (path == prefix && byte != b'/') || (is_longer_prefix && byte == b'/') {
+                if (is_prefix && byte != b'/') || (is_longer_prefix && byte == b'/') {
                     continue;
                 }
                 let Some(state) = automaton.next(state, byte) else { continue };
                 let is_literal = literal.contains(&byte);
-                if is_literal || seen.insert(state) {
-                    queue.push_back((format!("{path}{}", char::from(byte)), state, is_literal));
+                // Most bytes lead to the same state as the byte before, which is quicker to compare than to look up.
+                if is_literal || last.replace(state) != Some(state) && seen.insert(state) {
+                    let longer = [path.as_str(), &*char::from(byte).encode_utf8(&mut [0; 2])].concat();
+                    queue.push_back((longer, state, is_literal));
                 }
             }
         }
@@ -142,9 +145,12 @@ impl Literals<'_> {
     }
 
     /// Returns each byte that follows `text` in an exact path or prefix which begins with `text`.
-    fn next(&self, text: &str) -> HashSet<u8> {
+    fn next(&self, text: &str) -> Vec<u8> {
         let longer = self.all.range(text..).take_while(|literal| literal.starts_with(text));
-        longer.filter_map(|literal| literal.as_bytes().get(text.len()).copied()).collect()
+        let mut bytes =
+            Vec::from_iter(longer.filter_map(|literal| literal.as_bytes().get(text.len()).copied()));
+        bytes.dedup();
+        bytes
     }
 }
 
