@@ -217,7 +217,14 @@ impl<'a> Loading<'a> {
                 }
                 _ => {}
             }
-            loaded.rejections.push(Rejection { place, name, is_last, hides_gateway, effect });
+            loaded.rejections.push(Rejection {
+                place,
+                name,
+                is_last,
+                fragment_of: unread.fragment_of,
+                hides_gateway,
+                effect,
+            });
         }
         Loaded {
             ignored: ignored.into_values().collect(),

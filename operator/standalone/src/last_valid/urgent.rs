@@ -23,6 +23,7 @@ const KINDS: [Kind; 4] = [Kind::ConfigMap, Kind::EndpointSlice, Kind::Secret, Ki
 /// endpoints. `None` removes an object.
 ///
 /// Objects of the `unread_files` do not change. An object missing from one of the `broken_files` stays, as the error may hide it.
+/// So does an object whose end a stray `---` may have cut off.
 pub(super) fn changes(
     served: &Loaded,
     now: &Loaded,
@@ -41,10 +42,13 @@ pub(super) fn changes(
     let may_be_hidden = |version: &Version| {
         cut_files.contains(&version.origin.source) || broken_files.iter().any(|path| is_from(version, path))
     };
+    let fragments = now.rejections.iter().filter_map(|it| Some((&it.place.source, it.fragment_of.as_ref()?)));
+    let fragments = BTreeSet::from_iter(fragments);
     let change = |name: &ObjectRef| {
         let (old, new) = (get(served, name), get(now, name));
         if old == new
             || doubtful.contains(name)
+            || new.iter().any(|it| fragments.contains(&(&it.origin.source, &name.1.name)))
             || new.is_none() && old.iter().any(may_be_hidden)
             || old.iter().chain(&new).any(is_unread)
         {
