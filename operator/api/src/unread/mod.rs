@@ -29,7 +29,7 @@ use self::protected::Protected;
 pub use self::protected::has_own_guard;
 pub use self::scope::Effect;
 use crate::kinds::{AnyObject, Kind, ObjectSet, Role, WrongShape, parse};
-use crate::types::{Object, ObjectSpec, UnknownFields};
+use crate::types::{Object, ObjectSpec, TargetSelector, UnknownFields};
 
 /// The unknown field that marks the placeholder for an invalid object. It is also part of the generated name of a placeholder
 /// that cannot use the original name. No real field or object can have this name.
@@ -43,6 +43,11 @@ pub fn cause(unknown: &UnknownFields) -> Option<&str> {
 /// Returns whether a name was generated for the placeholder of an invalid object, so that no real object has it.
 pub fn is_made_up(name: &str) -> bool {
     name.contains(UNREADABLE)
+}
+
+/// Returns whether a selector is that of a placeholder which covers each GatewayClass whose policies are in its namespace.
+pub fn selects_classes(selector: &TargetSelector) -> bool {
+    selector.group.as_deref() == Some(UNREADABLE)
 }
 
 /// An object of a cluster that this version does not understand, usually because its CRD is newer.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use super::{Keys, Mistake, Unread, bodies, caches, items, models};
+use super::{Keys, Mistake, UNREADABLE, Unread, bodies, caches, items, models};
 use crate::kinds::{AnyObject, Kind, WrongShape, parse};
 use crate::relations::{BACKEND_KINDS, CLASS_POLICY_KINDS, GUARD_KINDS};
 use crate::types::{
@@ -25,14 +25,24 @@ pub(super) struct Targets {
 }
 
 impl Targets {
-    /// Selects all objects that a policy could target in its namespace, and names the GatewayClasses that can be read.
+    /// Selects all objects that a policy could target in its namespace, and names the GatewayClasses that can be read. If a
+    /// whole reference is hidden, it also selects the classes whose policies are in that namespace.
     fn widest(policy: &Unread, kind: Kind) -> Self {
-        let named = items(&policy.value["spec"]["targetRefs"]).unwrap_or_default().iter();
-        let classes =
-            named.filter_map(|target| reference(target, kind)).filter(PolicyTargetReference::is_class);
+        let spec = &policy.value["spec"];
+        let named =
+            items(&spec["targetRefs"]).filter(|all| !all.is_empty() || spec["targetSelectors"].is_array());
+        let named = named.map(|all| Vec::from_iter(all.iter().map(|target| reference(target, kind))));
+        let hides_reference = named.as_ref().is_none_or(|all| all.iter().any(Option::is_none));
+        let of_classes = (hides_reference && CLASS_POLICY_KINDS.contains(&kind))
+            .then(|| TargetSelector { group: Some(UNREADABLE.into()), ..all_of(Kind::GatewayClass) });
         Self {
-            references: classes.collect(),
-            selectors: target_kinds(kind).iter().copied().map(all_of).collect(),
+            references: named
+                .into_iter()
+                .flatten()
+                .flatten()
+                .filter(PolicyTargetReference::is_class)
+                .collect(),
+            selectors: target_kinds(kind).iter().copied().map(all_of).chain(of_classes).collect(),
         }
     }
 

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use postern_api::kinds::{AnyDescendant, DescendantObject, Kind, ObjectRef, ObjectSet};
 use postern_api::relations::{BACKEND_KINDS, CLASS_POLICY_KINDS, Protection};
 use postern_api::types::{AccessPolicy, PolicyTargetReference, RateLimitPolicy};
+use postern_api::unread::selects_classes;
 use postern_config::{ObjectKey, RequestAttribute, SharedMap};
 
 use super::Changes;
@@ -80,7 +81,8 @@ impl ClassPolicies {
         for (kind, keys) in changes.by_kind().filter(|(kind, _)| CLASS_POLICY_KINDS.contains(kind)) {
             for key in keys {
                 let policy = snapshot.objects.descendant(kind, key);
-                let is_for_class = policy.is_some_and(|it| it.is_for_class());
+                let is_for_class = policy
+                    .is_some_and(|it| it.is_for_class() || it.target_selectors.iter().any(selects_classes));
                 let name = (kind, key.clone());
                 if is_for_class || self.policies.contains_key(&name) {
                     self.policies.set(&name, is_for_class.then_some(()));
@@ -111,11 +113,16 @@ impl ClassPolicies {
         // Any team can write a policy that names a class, so the policies are grouped by class and then by namespace.
         let mut by_class = BTreeMap::<_, BTreeMap<_, Vec<_>>>::new();
         for policy in self.policies.keys().filter_map(|(kind, key)| objects.descendant(*kind, key)) {
-            for target in policy.target_refs.iter().filter(|it| it.is_class()) {
+            let named = policy.target_refs.iter().filter(|it| it.is_class()).map(|it| (&it.name, Some(it)));
+            let classes = objects
+                .gateway_classes
+                .keys()
+                .filter(|_| policy.target_selectors.iter().any(selects_classes));
+            for (class, target) in named.chain(classes.map(|class| (&class.name, None))) {
                 let described =
                     LazyCell::new(move || (ClassPolicy::new(objects, &policy), secrets(objects, &policy)));
                 let entries =
-                    by_class.entry(target.name.as_str()).or_default().entry(policy.key.namespace.as_str());
+                    by_class.entry(class.as_str()).or_default().entry(policy.key.namespace.as_str());
                 entries.or_default().push((target, described));
             }
         }
@@ -140,8 +147,9 @@ impl ClassPolicies {
                 .get(class.as_str())?
                 .iter()
                 .filter(|(it, _)| only.as_ref().is_none_or(|only| only == **it));
-            let covering =
-                counted.flat_map(|(_, all)| all).filter(|(target, _)| !is_exempt(objects, target, key));
+            let covering = counted
+                .flat_map(|(_, all)| all)
+                .filter(|(target, _)| !target.is_some_and(|it| is_exempt(objects, it, key)));
             let mut policies = Vec::from_iter(covering.map(|(_, described)| {
                 let (policy, secrets) = &**described;
                 let mut policy =

@@ -5,6 +5,7 @@ use postern_api::relations::CLASS_POLICY_KINDS;
 use postern_api::types::{
     Gateway, InferencePool, Listener, ListenerSet, PolicyTargetReference, TargetSelector, XBackend,
 };
+use postern_api::unread::selects_classes;
 use postern_config::{Port, RouteName, Transport};
 
 use super::Policy;
@@ -119,7 +120,7 @@ pub(crate) fn unselected<P: Policy>(all: &[TargetSelector]) -> Vec<Unattached> {
              Exists or DoesNotExist without values"
         )))
     };
-    all.iter().enumerate().filter_map(unusable).collect()
+    all.iter().enumerate().filter(|(_, it)| !selects_classes(it)).filter_map(unusable).collect()
 }
 
 /// Returns whether a target exists, and is of a kind that the policy can target.
