@@ -4,7 +4,7 @@
 //! This temporary ("lingering") copy of the policy is added to the latest state like any object. Its creation and deletion are
 //! held back and confirmed like any other change.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
@@ -36,13 +36,43 @@ struct LostGuard {
     targets: BTreeMap<String, (Target, Instant)>,
 }
 
+/// When the latest versions of protecting policies were replaced or deleted. A watch that repeats such a change must not make the
+/// policy refuse requests again.
+#[derive(Default)]
+pub struct Endings(VecDeque<(SpecVersion, Instant)>);
+
+/// The UID and the generation of an object.
+type SpecVersion = (String, i64);
+
+/// Older endings are forgotten, so their policies would stay in force once more.
+const MAX_ENDINGS: usize = 256;
+
+impl Endings {
+    /// Returns when a change was first received. `is_newest` says whether it certainly is no repetition.
+    pub fn time_of(&mut self, states: [&ObjectSet; 2], name: &ObjectRef, is_newest: bool) -> Instant {
+        let now = Instant::now();
+        let [old, new] = states.map(|objects| {
+            let metadata = objects.descendant(name.0, &name.1)?.metadata;
+            metadata.uid.clone().zip(metadata.generation)
+        });
+        let Some(ended) = old.filter(|old| new.as_ref() != Some(old)) else { return now };
+        if !is_newest {
+            return self.0.iter().find(|(version, _)| *version == ended).map_or(now, |(_, time)| *time);
+        }
+        self.0.truncate(MAX_ENDINGS - 1);
+        self.0.push_front((ended, now));
+        now
+    }
+}
+
 impl LingeringGuards {
-    /// Notes the change of a protecting policy, or of the labels that such policies select, from `before` to `latest`.
-    pub fn note(&mut self, before: &ObjectSet, latest: &ObjectSet, name: &ObjectRef) {
+    /// Notes the change of a protecting policy, or of the labels that such policies select, from `before` to `latest`. The change
+    /// was first received at `since`.
+    pub fn note(&mut self, before: &ObjectSet, latest: &ObjectSet, name: &ObjectRef, since: Instant) {
         let [old, new] = [before, latest]
             .map(|objects| if refuses(objects, name) { targets_of(objects, name) } else { Targets::new() });
         for (text, target) in old.iter().filter(|(text, _)| !new.contains_key(*text)) {
-            self.lose(before, name, text, target);
+            self.lose(before, name, text, target, since);
         }
         new.keys().filter(|text| !old.contains_key(*text)).for_each(|text| self.gain(name, text));
 
@@ -54,14 +84,14 @@ impl LingeringGuards {
             let [old, new] = [before, latest].map(|objects| {
                 BTreeSet::from_iter(guards_of(objects, name).into_iter().filter(|it| refuses(objects, it)))
             });
-            old.difference(&new).for_each(|guard| self.lose(before, guard, &text, &target));
+            old.difference(&new).for_each(|guard| self.lose(before, guard, &text, &target, since));
             new.difference(&old).for_each(|guard| self.gain(guard, &text));
         }
     }
 
     /// Records that the policy `guard` no longer applies to `target`, so that it stays in force there for a few seconds. That is
     /// skipped if the target has just gained a replacement of the same kind, since clients may be unable to pass both policies.
-    fn lose(&mut self, before: &ObjectSet, guard: &ObjectRef, text: &str, target: &Target) {
+    fn lose(&mut self, before: &ObjectSet, guard: &ObjectRef, text: &str, target: &Target, since: Instant) {
         let now = Instant::now();
         if let Some((gained, end)) = self.gained.get_mut(&(guard.0, text.to_owned())) {
             // If the removed policy was itself attached just now, the policies that were attached with it are not its
@@ -73,9 +103,9 @@ impl LingeringGuards {
                 return;
             }
         }
-        let Some(object) = before.get(guard.0, &guard.1) else { return };
+        let Some(object) = before.get(guard.0, &guard.1).filter(|_| now < since + LINGER) else { return };
         let mut targets = self.lost.remove(guard).map(|lost| lost.targets).unwrap_or_default();
-        targets.insert(text.to_owned(), (target.clone(), now + LINGER));
+        targets.insert(text.to_owned(), (target.clone(), since + LINGER));
         self.lost.insert(guard.clone(), LostGuard { object, targets });
         self.changed.insert(guard.clone());
     }

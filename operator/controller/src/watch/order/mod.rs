@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use batch::{Batch, Change};
 pub use lingering::LINGER;
-use lingering::LingeringGuards;
+use lingering::{Endings, LingeringGuards};
 pub use needs::GUARD_KINDS;
 use needs::guards;
 pub use overdue::Overdue;
@@ -34,6 +34,7 @@ pub struct Order {
     /// The batches by namespace. Until the first state is complete, the batch of cluster-scoped objects has all changes.
     batches: BTreeMap<String, Batch>,
     lingering: BTreeMap<String, LingeringGuards>,
+    endings: Endings,
     /// The deleted Secrets, CAs and grants that stay in force, because the temporary copies of lost policies use them.
     deleted: BTreeSet<ObjectRef>,
     /// Whether the first state after the operator's start is complete, and passed to translation.
@@ -94,8 +95,9 @@ impl Order {
         if !self.is_serving {
             return;
         }
+        let since = self.endings.time_of([before, &view.latest], &name, version.is_some());
         let guards = self.lingering.entry(namespace.clone()).or_default();
-        guards.note(before, &view.latest, &name);
+        guards.note(before, &view.latest, &name, since);
         // When a namespace is deleted, drop the temporary copies of its removed policies at once. Their later expiry would have
         // to be confirmed by list requests, which the operator may no longer be permitted to make there.
         if name.0 == Kind::Namespace && latest.is_none() {

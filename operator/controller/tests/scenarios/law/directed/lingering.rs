@@ -1,8 +1,8 @@
 //! Lost protection lingers and only refuses, and nothing else waits for it.
 
 use super::{
-    ADMIN, ALL, Client, FORBIDDEN, HOME, LIMITS, MEMBERS, Object, Outcome, Probe, REPORTS, admin, app, guard,
-    home, pass, policy, reports, route, rule, service, serving, shared_guard, slice,
+    ADMIN, ALL, Client, Effect, FORBIDDEN, HOME, LIMITS, MEMBERS, Object, Outcome, Probe, REPORTS, admin,
+    app, guard, home, pass, policy, reports, route, rule, service, serving, shared_guard, slice,
 };
 
 const MEMBER: Probe = Probe(ADMIN.0, Client::Member);
@@ -17,6 +17,21 @@ async fn guard_that_moves_applies_to_its_new_target_at_once() {
     pass(200).await;
     world.assert_serves(Probe(REPORTS.0, Client::Stranger), FORBIDDEN);
     world.assert_serves(REPORTS, Outcome::Admitted);
+    world.finish().await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn repeated_deletion_of_a_guard_neither_shortens_nor_renews_its_stay() {
+    let world = serving(ALL, 0, &[admin(1)]).await;
+    world.put(&guard(1));
+    pass(1000).await;
+    world.delete(&guard(1));
+    for (pause, outcome) in [(1000, FORBIDDEN), (10_000, Outcome::Admitted)] {
+        pass(pause).await;
+        world.fail("accesspolicies", "", Effect::Rewind(6), 0);
+        pass(500).await;
+        world.assert_serves(ADMIN, outcome);
+    }
     world.finish().await;
 }
 
