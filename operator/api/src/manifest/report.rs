@@ -83,8 +83,8 @@ pub struct Rejection {
     pub name: Option<ObjectRef>,
     /// Whether this is the last document of its file, and may therefore be truncated.
     pub is_last: bool,
-    /// The `metadata.name` of the preceding object, if a stray `---` may have cut this document off from it.
-    pub fragment_of: Option<String>,
+    /// The first line of the preceding object, if a stray `---` may have cut this document off from it.
+    pub cut_line: Option<usize>,
     /// Whether the document may be a Gateway whose name cannot be read.
     pub hides_gateway: bool,
     /// Whether the document is just left out, is replaced by a placeholder that refuses its requests, or blocks more traffic.

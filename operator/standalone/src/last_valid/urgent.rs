@@ -42,13 +42,13 @@ pub(super) fn changes(
     let may_be_hidden = |version: &Version| {
         cut_files.contains(&version.origin.source) || broken_files.iter().any(|path| is_from(version, path))
     };
-    let fragments = now.rejections.iter().filter_map(|it| Some((&it.place.source, it.fragment_of.as_ref()?)));
-    let fragments = BTreeSet::from_iter(fragments);
+    let cut =
+        BTreeSet::from_iter(now.rejections.iter().filter_map(|it| Some((&it.place.source, it.cut_line?))));
     let change = |name: &ObjectRef| {
         let (old, new) = (get(served, name), get(now, name));
         if old == new
             || doubtful.contains(name)
-            || new.iter().any(|it| fragments.contains(&(&it.origin.source, &name.1.name)))
+            || new.iter().any(|it| cut.contains(&(&it.origin.source, it.origin.line)))
             || new.is_none() && old.iter().any(may_be_hidden)
             || old.iter().chain(&new).any(is_unread)
         {
@@ -133,6 +133,24 @@ mod tests {
         let served = load("ca.crt: a, ca.crl: first");
         for (data, count) in [("ca.crt: a, ca.crl: second", 1), ("ca.crt: a", 0), ("ca.crt: b", 0)] {
             assert_eq!(changes(&served, &load(data), &[], &[], &BTreeSet::new()).len(), count, "{data}");
+        }
+    }
+
+    #[test]
+    fn stray_marker_holds_back_only_the_object_that_it_cuts() {
+        let load = |key: &str, in_secret: &str, in_service: &str| {
+            let text = format!(
+                "apiVersion: v1\nkind: Secret\nmetadata: {{name: web}}\n{in_secret}stringData: {{ada: {key}}}\n---\n\
+                 apiVersion: v1\nkind: Service\nmetadata: {{name: web}}\n{in_service}spec: {{ports: [{{port: 80}}]}}\n"
+            );
+            manifest::load(&[Source { name: "web.yaml".into(), text }])
+        };
+        let served = load("first", "", "");
+        for (now, count) in [(load("second", "---\n", ""), 0), (load("second", "", "---\n"), 1)] {
+            assert_eq!(
+                (now.rejections.len(), changes(&served, &now, &[], &[], &BTreeSet::new()).len()),
+                (1, count)
+            );
         }
     }
 }
