@@ -1,6 +1,7 @@
 //! Loads and translates the objects of files, and reports what is wrong with them.
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use postern_explain::gaps::{Gap, Reach, parents};
 use postern_explain::{Clusters, Input, Pods};
@@ -90,8 +91,12 @@ fn refuse_bare_revision(versions: &[&Files]) -> Result<(), Failure> {
 /// read or rendered.
 fn read_versions(versions: &[&Files], namespace: &str) -> Result<Vec<(Reading, bool)>, Failure> {
     refuse_bare_revision(versions)?;
-    let (texts, incomplete): (Vec<_>, Vec<_>) =
+    let (mut texts, incomplete): (Vec<_>, Vec<_>) =
         versions.iter().map(|files| texts(files)).collect::<Result<_, _>>()?;
+    if texts.len() > 1 {
+        let cache = Rc::default();
+        texts = texts.into_iter().map(|it| it.with_cache(&cache)).collect();
+    }
     let mut readings = analyze(&texts, &versions[0].options, namespace)?;
     if let Some(reading) = readings.iter_mut().find(|it| it.loaded.is_too_large) {
         let ManifestError { source, message, hint, .. } = reading.loaded.errors.remove(0);
@@ -175,10 +180,13 @@ pub fn load_versions<const N: usize>(versions: [&Files; N]) -> Result<[Input; N]
     let readings = read_versions(&versions, manifest::DEFAULT_NAMESPACE)?;
     let mut options = versions[0].options.clone();
     options.ingresses = options.ingresses.among(readings.iter().map(|(it, _)| &it.loaded.objects));
-    let (options, mut readings) = (&options, readings.into_iter());
+    // Each version is translated as an edit of the one before it.
+    let (options, mut readings, mut translator) = (&options, readings.into_iter(), Translator::default());
     Ok(versions.map(|_| {
         let (loaded, unread) = report(readings.next().expect("each version is read"), options);
-        unread.add_to(translate(loaded, options))
+        let (input, lines) = translate_with(&mut translator, loaded, options);
+        lines.iter().for_each(Notice::print);
+        unread.add_to(input)
     }))
 }
 

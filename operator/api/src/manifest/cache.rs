@@ -1,6 +1,7 @@
 //! Loads manifests again after an edit, and parses only the documents that have changed.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -8,7 +9,7 @@ use postern_config::SharedMap;
 
 use super::{
     Foreign, Generated, Ignored, Loaded, Loading, MAX_LOADED_VALUES, Origin, Placement, Skip, Skipped,
-    Source, Text,
+    Source, Text, is_kustomization,
 };
 use crate::kinds::{AnyObject, ObjectRef, ObjectSet};
 
@@ -28,6 +29,9 @@ pub struct Cache {
     current: BTreeMap<Key, Vec<Arc<Parsed>>>,
     /// The versions of each file that were loaded before the last call of `sweep`. The next call drops them.
     previous: BTreeMap<Key, Vec<Arc<Parsed>>>,
+    /// The files that were parsed since the last call of `sweep`, by a hash of their text. Most files of two versions of a folder
+    /// differ only in their paths.
+    by_text: BTreeMap<u64, Arc<Parsed>>,
     last: Assembly,
 }
 
@@ -40,20 +44,24 @@ struct Assembly {
 }
 
 /// One parsed version of a manifest file.
+#[derive(Clone)]
 struct Parsed {
+    key: Key,
     text: String,
     /// The text's documents, or the whole text as one part. The list ends before the first part with an error.
     parts: Vec<Part>,
     has_error: bool,
 }
 
+#[derive(Clone)]
 struct Part {
     bytes: Range<usize>,
     lines_before: usize,
     contribution: Arc<Contribution>,
 }
 
-/// The result of loading one error-free document or file on its own. Line numbers count from the start of that document or file.
+/// The result of loading one error-free document or file on its own. Line numbers count from the start of that document or
+/// file, and the name of the file may be that of another one with the same text.
 struct Contribution {
     objects: Vec<Found>,
     foreign: Vec<Foreign>,
@@ -85,7 +93,7 @@ impl Cache {
                 .filter(|parsed| !parsed.has_error && parsed.size() <= room)
             {
                 Some(parsed) => {
-                    parsed.parts.iter().for_each(|part| part.contribution.add_to(loading, part.lines_before));
+                    parsed.parts.iter().for_each(|part| part.add_to(loading, &source.name));
                     pending.push(parsed);
                     Ok(())
                 }
@@ -114,6 +122,7 @@ impl Cache {
     /// Evicts the files that were not loaded since the previous call of this method.
     pub fn sweep(&mut self) {
         self.previous = std::mem::take(&mut self.current);
+        self.by_text.clear();
     }
 
     /// Returns a parsed file, from the cache if possible. Returns `None` as soon as a new text has more than `room` YAML values.
@@ -126,11 +135,27 @@ impl Cache {
         let previous = self.previous.get(key).map_or(&[][..], Vec::as_slice);
         let parsed = match previous.iter().find(is_same) {
             Some(parsed) => parsed.clone(),
-            None => Arc::new(Parsed::new(key, text, &[current.as_slice(), previous].concat(), room)?),
+            None => {
+                let hash = BuildHasherDefault::<DefaultHasher>::new().hash_one(text);
+                let parsed =
+                    match self.by_text.get(&hash).filter(|it| it.text == text && is_read_alike(&it.key, key))
+                    {
+                        Some(twin) => Parsed { key: key.clone(), ..Parsed::clone(twin) },
+                        None => Parsed::new(key, text, &[current.as_slice(), previous].concat(), room)?,
+                    };
+                let parsed = Arc::new(parsed);
+                self.by_text.insert(hash, parsed.clone());
+                parsed
+            }
         };
         current.push(parsed.clone());
         Some(parsed)
     }
+}
+
+/// Returns whether a text gives the same objects in two files.
+fn is_read_alike((name, namespace, placement): &Key, other: &Key) -> bool {
+    (is_kustomization(name), namespace, placement) == (is_kustomization(&other.0), &other.1, &other.2)
 }
 
 impl Assembly {
@@ -165,7 +190,8 @@ impl Parsed {
             other.parts.iter().map(|part| (&other.text[part.bytes.clone()], &part.contribution))
         }));
         let of_parts = |parts: Vec<&str>| {
-            let mut parsed = Self { text: text.into(), parts: Vec::new(), has_error: false };
+            let mut parsed =
+                Self { key: key.clone(), text: text.into(), parts: Vec::new(), has_error: false };
             let (mut start, mut lines_before, mut room) = (0, 0, room);
             for part in parts {
                 let found = known.get(part).copied().cloned();
@@ -196,9 +222,10 @@ impl Parsed {
     /// Returns the text's objects, with their lines in the whole text.
     fn objects(&self) -> impl Iterator<Item = Found> {
         self.parts.iter().flat_map(|part| {
-            part.contribution.objects.iter().map(move |(origin, object)| {
-                (Origin { line: origin.line + part.lines_before, ..origin.clone() }, object.clone())
-            })
+            part.contribution
+                .objects
+                .iter()
+                .map(|(origin, object)| (part.place(origin, &self.key.0), object.clone()))
         })
     }
 
@@ -254,23 +281,30 @@ impl Contribution {
             size,
         })
     }
+}
 
-    /// Adds everything except the valid objects to `loading`, with line numbers shifted by `lines_before`.
-    fn add_to(&self, loading: &mut Loading<'_>, lines_before: usize) {
-        let moved = |origin: &Origin| Origin { line: origin.line + lines_before, ..origin.clone() };
+impl Part {
+    /// Returns where something of this part is in the file `source`.
+    fn place(&self, origin: &Origin, source: &str) -> Origin {
+        Origin { source: source.into(), line: origin.line + self.lines_before, rules: origin.rules.clone() }
+    }
+
+    /// Adds everything except the valid objects to `loading`.
+    fn add_to(&self, loading: &mut Loading<'_>, source: &str) {
+        let (own, moved) = (&self.contribution, |origin: &Origin| self.place(origin, source));
         let placed =
             |object: &Foreign| Foreign { origin: object.origin.as_ref().map(moved), ..object.clone() };
-        loading.loaded.foreign.extend(self.foreign.iter().map(placed));
-        loading.loaded.nginx_workloads.extend(self.nginx_workloads.iter().map(placed));
-        loading.loaded.generated.merge(&self.generated);
-        for (name, ignored) in &self.ignored {
+        loading.loaded.foreign.extend(own.foreign.iter().map(placed));
+        loading.loaded.nginx_workloads.extend(own.nginx_workloads.iter().map(placed));
+        loading.loaded.generated.merge(&own.generated);
+        for (name, ignored) in &own.ignored {
             let none = || Ignored { count: 0, first: moved(&ignored.first), ..ignored.clone() };
             loading.ignored.entry(name.clone()).or_insert_with(none).count += ignored.count;
         }
-        for (name, skipped) in &self.skipped {
+        for ((reason, _), skipped) in &own.skipped {
             let first = || Skipped { origin: moved(&skipped.origin), ..skipped.clone() };
-            loading.skipped.entry(name.clone()).or_insert_with(first);
+            loading.skipped.entry((*reason, source.into())).or_insert_with(first);
         }
-        loading.size += self.size;
+        loading.size += own.size;
     }
 }

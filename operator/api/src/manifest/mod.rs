@@ -52,6 +52,8 @@ pub const DEFAULT_NAMESPACE: &str = "default";
 /// The most YAML values that all loaded objects may have together, so that they and their translation fit into memory. The values
 /// of Gateways, routes and policies count twice, because they are translated.
 const MAX_LOADED_VALUES: usize = 8_000_000;
+/// The most errors that are reported for one object.
+const MAX_REPORTED_ERRORS: usize = 100;
 /// How many YAML values one error counts as toward the limit on loaded values, going by the memory that it takes.
 const ERROR_SIZE: usize = 16;
 
@@ -104,6 +106,10 @@ fn refuse_early(sources: &[impl Text]) -> Result<(), Box<ManifestError>> {
         room = room.checked_sub(content::values_of_routes(text, room)).ok_or_else(|| too_large(name, 1))?;
     }
     Ok(())
+}
+
+fn is_kustomization(name: &str) -> bool {
+    name.contains("kustomization.")
 }
 
 fn too_large(source: &str, line: usize) -> Box<ManifestError> {
@@ -205,7 +211,7 @@ impl<'a> Loading<'a> {
             &Vec::from_iter(rejected.iter().map(|document| &document.unread)),
         );
         for (document, effect) in rejected.into_iter().zip(effects) {
-            let (name, Rejected { place, is_last, unread }) = (document.name(), document);
+            let (name, Rejected { place, is_last, unread, cut_line }) = (document.name(), document);
             let hides_gateway = name.is_none() && unread.keys.has_any(&["gatewayClassName"]);
             match (&effect, &name) {
                 (Effect::StandIn(object), _) => {
@@ -217,14 +223,7 @@ impl<'a> Loading<'a> {
                 }
                 _ => {}
             }
-            loaded.rejections.push(Rejection {
-                place,
-                name,
-                is_last,
-                fragment_of: unread.fragment_of,
-                hides_gateway,
-                effect,
-            });
+            loaded.rejections.push(Rejection { place, name, is_last, cut_line, hides_gateway, effect });
         }
         Loaded {
             ignored: ignored.into_values().collect(),
@@ -278,7 +277,7 @@ impl<'a> Loading<'a> {
                 || content::names_routing_kind(text)
                 || content::declares_foreign_kind(text)
                 || content::has_kind_line(text)
-                || name.contains("kustomization.")
+                || is_kustomization(name)
         });
         let mut neighbors = rejected::Neighbors::new(text);
         for document in objects(source, placement) {
@@ -388,13 +387,14 @@ impl<'a> Loading<'a> {
         match object::read_for_use(node, self.namespace, reads_ingresses) {
             Validated::Valid(object) => self.insert(origin, object),
             Validated::Ignored { api_version, kind } => self.ignore(origin, api_version, kind),
-            Validated::Invalid { label, name, findings, node } => {
+            Validated::Invalid { label, name, mut findings, node } => {
                 let place = Origin::new(source, findings.first().map_or(origin.line, |first| first.at.line));
                 let why = Invalid::InFile(place.to_string());
                 self.loaded.objects.invalid.extend(name.map(|name| (name, why)));
                 let mut unset = BTreeMap::new();
                 variables::remaining(&node, &mut unset);
                 self.rejected.push(Rejected::object(place, node, &findings, self.namespace));
+                shorten(&mut findings);
                 let variable =
                     |at: Position| unset.get(&(at.line, at.column)).map(|it| report::variable_hint(it));
                 self.loaded.errors.extend(findings.into_iter().map(|finding| {
@@ -421,6 +421,21 @@ impl<'a> Loading<'a> {
         let name = (api_version.clone(), kind.clone());
         let ignored = self.ignored.entry(name).or_insert(Ignored { api_version, kind, count: 0, first });
         ignored.count += 1;
+    }
+}
+
+/// Replaces the errors of an object that are past the limit with one that counts them.
+fn shorten(findings: &mut Vec<Finding>) {
+    let more = findings.len().saturating_sub(MAX_REPORTED_ERRORS);
+    if more > 1 {
+        findings.truncate(MAX_REPORTED_ERRORS + 1);
+        let last = &mut findings[MAX_REPORTED_ERRORS];
+        *last = Finding {
+            at: last.at,
+            path: String::new(),
+            message: format!("has {more} more errors"),
+            hint: None,
+        };
     }
 }
 

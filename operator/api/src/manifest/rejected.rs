@@ -1,11 +1,17 @@
 //! Describes the documents that loading rejects, to tell what they could have protected.
 
+use std::cell::LazyCell;
+use std::sync::Arc;
+
 use postern_config::ObjectKey;
 
 use super::tree::{Content, Finding, Node};
 use super::{Origin, identity, object};
 use crate::kinds::{Invalid, ObjectRef, Role};
 use crate::unread::{Keys, Mistake, Unread};
+
+/// The most unknown or mistyped fields of one object that are examined one by one.
+const MAX_STRAY_FIELDS: usize = 1000;
 
 /// The top-level fields that usually come after an object's `kind`.
 const PARTS: [&str; 4] = ["metadata", "spec", "data", "stringData"];
@@ -17,13 +23,15 @@ pub(super) struct Rejected {
     pub unread: Unread,
     /// Whether this is the last document of its file, and may therefore be truncated.
     pub is_last: bool,
+    /// The first line of the preceding object, if a stray `---` may have cut this document off from it.
+    pub cut_line: Option<usize>,
 }
 
 impl Rejected {
     /// Describes a document of which nothing is known yet.
     pub(super) fn at(place: Origin) -> Self {
         let why = Invalid::InFile(place.to_string()).to_string();
-        Self { place, unread: Unread { why, ..Unread::default() }, is_last: true }
+        Self { place, unread: Unread { why, ..Unread::default() }, is_last: true, cut_line: None }
     }
 
     /// Describes a document that is valid YAML. Its namespace defaults to `namespace`.
@@ -33,7 +41,7 @@ impl Rejected {
         let unread = &mut rejected.unread;
         // Validation stops at a wrong kind or a repeated key, and further errors may hide what the object applies to.
         let further = object::all_findings(&mut node, kind, namespace);
-        unread.mistakes = findings.iter().chain(&further).map(|finding| mistake(&node, finding)).collect();
+        unread.mistakes = mistakes(&node, findings.iter().chain(&further));
         // Controllers write the status, so it says nothing about what the author meant.
         let parts = node.entries().iter().filter(|entry| entry.key != "status");
         parts.for_each(|entry| add_keys(&entry.key, &entry.value, false, &mut unread.keys));
@@ -107,7 +115,8 @@ impl<'t> Neighbors<'t> {
 
     /// Collects the keys of the document of unknown kind, from its lines up to the line `next` or to the end of the text.
     pub(super) fn end(&mut self, rejected: &mut [Rejected], next: Option<usize>) {
-        let Some(Rejected { place, unread, .. }) = self.unknown.take().map(|index| &mut rejected[index])
+        let Some(Rejected { place, unread, cut_line, .. }) =
+            self.unknown.take().map(|index| &mut rejected[index])
         else {
             return;
         };
@@ -125,6 +134,7 @@ impl<'t> Neighbors<'t> {
         if marker.is_some() && !(begins_like_object(own) && unread.keys.has_any(&["apiVersion", "metadata"]))
         {
             (unread.keys, unread.fragment_of) = (Keys::of_lines(with_known), Some(self.known_name.clone()));
+            *cut_line = self.known;
         }
         // Blank the lines so that they are not scanned again: one long line of JSON can have any number of documents.
         with_known.fill("");
@@ -145,16 +155,31 @@ fn begins_like_object(lines: &[&str]) -> bool {
     key.starts_with('{') || key == "kind" || key.trim_start().starts_with("apiVersion")
 }
 
-fn mistake(object: &Node, Finding { path, message, .. }: &Finding) -> Mistake {
-    let mut mistake = Mistake::at(path);
-    mistake.is_repeated = message.starts_with("duplicate key");
-    // Wrongly indented lines end up in another field, which is then reported as unknown or mistyped. Remember that field's keys,
-    // since they may belong elsewhere.
-    if ["unknown field", "must be a ", "must be true"].iter().any(|start| message.starts_with(start)) {
-        let name = path.rsplit('.').next().unwrap_or_default();
-        add_keys(name, object.nearest(path), false, mistake.stray.insert(Keys::default()));
-    }
-    mistake
+fn mistakes<'f>(object: &Node, findings: impl Iterator<Item = &'f Finding>) -> Vec<Mistake> {
+    let keys = |name: &str, value: &Node| {
+        let mut keys = Keys::default();
+        add_keys(name, value, false, &mut keys);
+        Arc::new(keys)
+    };
+    let (mut strays, all) = (0, LazyCell::new(|| keys("", object)));
+    let mistake = |Finding { path, message, .. }: &Finding| {
+        let mut mistake = Mistake::at(path);
+        mistake.is_repeated = message.starts_with("duplicate key");
+        // Wrongly indented lines end up in another field, which is then reported as unknown or mistyped. Remember that field's
+        // keys, since they may belong elsewhere.
+        if ["unknown field", "must be a ", "must be true"].iter().any(|start| message.starts_with(start)) {
+            strays += 1;
+            // Finding a field takes a search. Past the limit, a field may have any key of the object.
+            let name = path.rsplit('.').next().unwrap_or_default();
+            mistake.stray = Some(if strays <= MAX_STRAY_FIELDS {
+                keys(name, object.nearest(path))
+            } else {
+                Arc::clone(&all)
+            });
+        }
+        mistake
+    };
+    findings.map(mistake).collect()
 }
 
 fn add_keys(key: &str, value: &Node, begins_item: bool, keys: &mut Keys) {

@@ -16,6 +16,8 @@ mod protected;
 mod routes;
 pub(crate) mod scope;
 
+use std::sync::Arc;
+
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::ObjectKey;
 use serde_json::Value;
@@ -144,7 +146,7 @@ pub(crate) struct Mistake {
     /// The field, without indexes: `spec.rules.matches`.
     field: String,
     /// If the field is unknown or has the wrong type: its name and the keys in it, which may belong somewhere else.
-    pub(crate) stray: Option<Keys>,
+    pub(crate) stray: Option<Arc<Keys>>,
     /// Whether the field is there twice, so that one of its values is lost.
     pub(crate) is_repeated: bool,
 }
@@ -213,7 +215,7 @@ impl Unread {
     fn strays_in(&self, mapping: &str) -> impl Iterator<Item = &Keys> {
         let is_inside =
             move |it: &&Mistake| it.field.rsplit_once('.').is_some_and(|(parent, _)| parent == mapping);
-        self.mistakes.iter().filter(is_inside).filter_map(|mistake| mistake.stray.as_ref())
+        self.mistakes.iter().filter(is_inside).filter_map(|mistake| mistake.stray.as_deref())
     }
 
     fn has_lost_spec(&self) -> bool {
@@ -242,7 +244,7 @@ impl Unread {
     }
 
     /// Returns an object with this document's metadata and status, and the given spec.
-    fn with_spec<S: ObjectSpec>(&self, spec: S) -> std::sync::Arc<Object<S>> {
+    fn with_spec<S: ObjectSpec>(&self, spec: S) -> Arc<Object<S>> {
         let status = parse(&self.value["status"]).ok();
         Object { metadata: self.metadata(), spec, status }.into()
     }

@@ -32,6 +32,16 @@ fn an_object_that_is_too_large_is_refused_without_reading_its_rest() {
 }
 
 #[test]
+fn errors_of_one_object_are_counted_past_a_limit() {
+    let fields = String::from_iter((0..100_000).map(|number| format!("  f{number}: 1\n")));
+    let route = format!(
+        "apiVersion: gateway.networking.k8s.io/v1\nkind: HTTPRoute\nmetadata: {{name: a}}\nspec:\n{fields}"
+    );
+    let folder = app("errors", &[("errors.yaml", &route)]);
+    expect(&folder, "table -f .", 1, &["`f99`", "errors.yaml:105:3", "has 99900 more errors", "app.test"]);
+}
+
+#[test]
 fn too_many_routes_are_refused_before_they_are_parsed() {
     let folder = app("routes", &[("routes.yaml", &format!("---\n{ROUTE}").repeat(400_000))]);
     expect(&folder, "table -f .", 3, &["routes.yaml: with this file, the objects exceed", "--no-size-limit"]);

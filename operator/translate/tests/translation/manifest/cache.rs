@@ -63,6 +63,31 @@ fn only_an_edited_text_is_parsed_again() {
 }
 
 #[test]
+fn same_text_in_another_file_is_not_parsed_again_and_has_that_name() {
+    let others = "{apiVersion: gateway.envoyproxy.io/v1alpha1, kind: SecurityPolicy, metadata: {name: login}, spec: {}}";
+    let place = |name: &str, text: &str, namespace: &str| {
+        let placement = Placement {
+            treatment: Treatment::Found,
+            namespace: Some(namespace.into()),
+            ..Placement::default()
+        };
+        [Placed { source: Arc::new(source(name, text)), placement }]
+    };
+    let (mut cache, manifests) = (Cache::default(), format!("---\n{}\n---\n{others}\n", service(80)));
+    for text in [&*manifests, "a: b\n", "a: [\n"] {
+        for (name, namespace) in
+            [("old/f", "a"), ("new/f", "a"), ("new/kustomization.yaml", "a"), ("other/f", "b")]
+        {
+            let texts = place(name, text, namespace);
+            assert_eq!(shown(&cache.load_into(&texts, "default")), shown(&load(&texts)), "{name}: {text}");
+        }
+    }
+    let [one, other] = ["one", "other"]
+        .map(|name| cache.load_into(&place(name, &manifests, "c"), "default").objects.services);
+    assert!(one.values().zip(other.values()).map(|(one, other)| Arc::ptr_eq(one, other)).eq([true]));
+}
+
+#[test]
 fn only_an_edited_document_is_parsed_again_and_the_others_move() {
     let mut cache = Cache::default();
     let mut last = |comment: &str, port| {
