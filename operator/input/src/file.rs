@@ -21,6 +21,13 @@ pub struct InputFile {
     pub text: Result<String, String>,
 }
 
+impl InputFile {
+    /// Returns the length of the text in bytes.
+    pub(super) fn size(&self) -> usize {
+        self.text.as_ref().map_or(0, String::len)
+    }
+}
+
 /// The bytes of manifests that may still be read before the total size limit is reached.
 pub(super) struct Total(u64);
 
@@ -36,11 +43,11 @@ impl Total {
     }
 
     /// Counts a file. Fails with a message if the files so far exceed the total size limit.
-    pub(super) fn add(&mut self, file: &InputFile) -> Result<(), String> {
-        if self.admits(file.text.as_ref().map_or(0, String::len)) {
+    pub(super) fn add(&mut self, path: &Path, bytes: usize) -> Result<(), String> {
+        if self.admits(bytes) {
             return Ok(());
         }
-        let (path, limit) = (file.path.display(), MAX_TOTAL_BYTES >> 20);
+        let (path, limit) = (path.display(), MAX_TOTAL_BYTES >> 20);
         Err(format!(
             "with `{path}`, the input is larger than {limit} MiB: pass only the folders that have manifests, or add --no-size-limit"
         ))

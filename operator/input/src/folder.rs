@@ -51,12 +51,14 @@ impl Folder {
                 continue;
             }
             let path = entry.path();
-            if path.is_dir() {
+            // Only a link needs a system call.
+            let file_type = entry.file_type()?;
+            if file_type.is_dir() || file_type.is_symlink() && path.is_dir() {
                 if let Err(error) = self.visit(&path) {
                     self.unreadable.insert(path, io_message(&error));
                 }
             } else if is_manifest(&path) {
-                if entry.file_type()?.is_symlink() {
+                if file_type.is_symlink() {
                     self.folders.extend(path.canonicalize().ok().map(|target| parent(&target)));
                 }
                 self.manifests.insert(path);

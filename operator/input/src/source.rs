@@ -117,7 +117,11 @@ impl Files {
         let mut total = Total::new(self.options.no_size_limit);
         let counted = |argument: Result<Argument, Failure>| {
             let argument = argument?;
-            argument.files.iter().try_for_each(|file| total.add(file)).map_err(unreadable)?;
+            argument
+                .files
+                .iter()
+                .try_for_each(|file| total.add(&file.path, file.size()))
+                .map_err(unreadable)?;
             Ok(argument)
         };
         // The last definition of an object wins. So a `-k` folder inside an `-f` folder is read last, and the output of Kustomize
@@ -185,7 +189,7 @@ pub fn read(path: &Path, options: &Options) -> Result<Vec<InputFile>, String> {
     let mut total = Total::new(options.no_size_limit);
     let file = |path: PathBuf| {
         let file = InputFile { text: read_regular(&path).map_err(|error| io_message(&error)), path };
-        total.add(&file).map(|()| file)
+        total.add(&file.path, file.size()).map(|()| file)
     };
     let folders = folders.into_iter().map(|(path, reason)| Ok(InputFile { path, text: Err(reason) }));
     manifests.into_iter().map(file).chain(folders).collect()

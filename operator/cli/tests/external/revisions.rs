@@ -35,3 +35,23 @@ fn diff_reads_files_and_folders_of_a_git_revision() {
         );
     }
 }
+
+/// The names of the files do not fit into a pipe, and neither do their contents.
+#[test]
+fn each_of_many_files_of_a_revision_has_its_own_text() {
+    let folder = Folder::with_shop("revision-files");
+    for number in 0..2000 {
+        let text = format!(
+            "{{apiVersion: v1, kind: Service, metadata: {{name: s{number}}}, spec: {{ports: [{{port: 80}}]}}}}"
+        );
+        // Files with the same content are one object of Git, and an empty one has no bytes to skip.
+        folder.write(&format!("more/{number}.yaml"), if number % 7 == 0 { "" } else { &text });
+    }
+    let script = "git init -q && git add . && git write-tree";
+    let made = Command::new("sh").args(["-c", script]).current_dir(&folder.0).output().expect("a shell");
+    let revision = format!("{}:", String::from_utf8_lossy(&made.stdout).trim());
+    let mut command = postern();
+    command.current_dir(&folder.0).args(["diff", &revision, "."]);
+    let seen = transcript("diff", &finish(command, ""));
+    assert!(seen.contains("exit code: 0") && !seen.contains("error"), "{seen}");
+}
