@@ -1,10 +1,9 @@
 //! Matches EndpointSlices to Services, ServiceImports and the backends that select pods, each of which has a generated Service.
 
 use std::cell::LazyCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::api::core::v1::Service;
-use k8s_openapi::api::discovery::v1::EndpointSlice;
 use postern_config::{BackendKind, ObjectKey};
 pub use postern_explain::ServiceKey;
 use postern_translate::api::SLICE_LABELS;
@@ -40,7 +39,16 @@ pub fn selectors_without_slices(objects: &ObjectSet) -> Vec<(Kind, &ObjectKey)> 
     selecting_backends(objects).filter(|(kind, key)| lacking.contains(&service(*kind, key))).collect()
 }
 
-/// Returns whether the slice belongs to the Service or ServiceImport.
-pub fn is_slice_of(slice: &EndpointSlice, kind: BackendKind, service: &ObjectKey) -> bool {
-    services_of(slice).any(|found| found == (kind, &*service.namespace, &*service.name))
+/// The names of the EndpointSlices of each Service and ServiceImport.
+pub type SliceIndex = BTreeMap<ServiceKey, BTreeSet<ObjectKey>>;
+
+/// Finds the EndpointSlices of all Services and ServiceImports.
+pub fn by_service(objects: &ObjectSet) -> SliceIndex {
+    let mut index = SliceIndex::new();
+    for (key, slice) in &objects.endpoint_slices {
+        for (kind, namespace, name) in services_of(slice) {
+            index.entry((kind, ObjectKey::new(namespace, name))).or_default().insert(key.clone());
+        }
+    }
+    index
 }

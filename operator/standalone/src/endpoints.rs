@@ -10,7 +10,7 @@ use k8s_openapi::api::discovery::v1::{Endpoint, EndpointConditions, EndpointPort
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::{Backend, BackendKind, ObjectKey, SharedMap};
 use postern_explain::authority;
-use postern_input::slices;
+use postern_input::slices::{self, SliceIndex};
 use postern_translate::Plan;
 use postern_translate::api::{PolicyTargetReference, PoolProtocol, XBackendProtocol};
 use postern_translate::kinds::{Kind, ObjectSet};
@@ -109,7 +109,7 @@ impl ServiceEndpoints {
 
     /// Replaces the endpoints of the Service in `objects`. Returns `false` if there is no such Service or
     /// port: neither is created, so that routes to them fail as they would in a cluster.
-    pub fn apply_to(&self, objects: &mut ObjectSet) -> bool {
+    pub fn apply_to(&self, objects: &mut ObjectSet, slices: &mut SliceIndex) -> bool {
         let Some(all) = self.ports(objects) else { return false };
         if !all.iter().any(|port| self.replaces(port)) {
             return false;
@@ -125,21 +125,17 @@ impl ServiceEndpoints {
         let others = all.iter().filter(|port| !self.replaces(port));
         let others: Vec<String> = others.map(|port| port.name.clone().unwrap_or_default()).collect();
         self.remove_tls(objects, &others);
-        self.replace_slices(objects);
+        self.replace_slices(objects, slices);
         true
     }
 
     /// Replaces only the endpoints, so that the protocol and the policies of the Service still apply.
-    pub fn replace_slices(&self, objects: &mut ObjectSet) {
+    pub fn replace_slices(&self, objects: &mut ObjectSet, slices: &mut SliceIndex) {
         let Some(all) = self.ports(objects) else { return };
         let ports = Vec::from_iter(all.iter().filter(|port| self.replaces(port)).cloned());
         self.remove_cluster_ips(objects);
-        for (key, _) in objects
-            .endpoint_slices
-            .clone()
-            .iter()
-            .filter(|(_, it)| slices::is_slice_of(it, self.kind, &self.service))
-        {
+        let own = slices.entry((self.kind, self.service.clone())).or_default();
+        for key in own.iter() {
             let slice = &mut objects.endpoint_slices[key];
             let is_replaced = |port: &EndpointPort| ports.iter().any(|p| same_name(&p.name, &port.name));
             Arc::make_mut(slice).ports.iter_mut().for_each(|ports| ports.retain(|port| !is_replaced(port)));
@@ -148,6 +144,7 @@ impl ServiceEndpoints {
         // Service, which would respond in place of the user's backend.
         for index in 0..self.addresses.len().max(1) {
             let (key, slice) = self.slice(index, self.addresses.get(index).copied(), &ports);
+            own.insert(key.clone());
             objects.endpoint_slices.insert(key, Arc::new(slice));
         }
     }
@@ -362,7 +359,8 @@ spec:
             let source = Source { name: "shop".into(), text: SHOP.into() };
             let mut objects = manifest::load(&[source]).objects;
             let endpoints = text.parse::<BackendOverride>().expect("valid").at(Vec::new());
-            assert!(endpoints.apply_to(&mut objects));
+            let mut slices = slices::by_service(&objects);
+            assert!(endpoints.apply_to(&mut objects, &mut slices));
             let policy = objects.backend_tls_policies.values().next().expect("the policy");
             let with_tls = objects.backend_policies.values().filter(|it| it.spec.tls.is_some());
             assert!(with_tls.map(|it| &it.spec.target_refs).eq([&policy.spec.target_refs]));
@@ -379,7 +377,8 @@ spec:
                             spec: {ports: [{port: 25, appProtocol: postern.dev/proxy-v2}]}}";
         let mut objects = manifest::load(&[Source { name: "mail".into(), text: MAIL.into() }]).objects;
         let backend: BackendOverride = "shop/mail=http://127.0.0.1:1".parse().expect("valid");
-        assert!(backend.at(Vec::new()).apply_to(&mut objects));
+        let mut slices = slices::by_service(&objects);
+        assert!(backend.at(Vec::new()).apply_to(&mut objects, &mut slices));
         let spec = objects.services.values().next().and_then(|service| service.spec.as_ref());
         let port = spec.and_then(|spec| spec.ports.as_ref()?.first()).expect("the port");
         assert_eq!(port.app_protocol, None);

@@ -313,11 +313,13 @@ impl Reloader {
         }
         let Some(dev) = &mut self.dev else { return lines };
         let objects = &mut snapshot.objects;
+        let mut index = slices::by_service(objects);
         for (kind, service) in slices::services_without_slices(objects) {
             match dev.echo(&service).await {
                 Ok(address) => {
                     let addresses = vec![address];
-                    ServiceEndpoints { kind, service, port: None, h2c: false, addresses }.apply_to(objects);
+                    ServiceEndpoints { kind, service, port: None, h2c: false, addresses }
+                        .apply_to(objects, &mut index);
                 }
                 Err(error) => {
                     lines.push(Notice::warning(format!("no echo backend for {kind} {service}: {error}")));

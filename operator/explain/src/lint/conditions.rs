@@ -2,7 +2,7 @@
 //!
 //! Files are often only a part of what a cluster has. A problem that other objects could fix is therefore only a warning.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::{ObjectKey, RouteName};
 use postern_translate::api::Condition;
@@ -112,14 +112,26 @@ fn is_certain(input: &Input, of: &Conditions<'_>, condition: &Condition) -> bool
 }
 
 /// The Services that no route uses, one of which a misspelled reference may mean.
-pub struct UnusedServices<'a>(Vec<&'a ObjectKey>);
+pub struct UnusedServices<'a>(BTreeMap<Family, Vec<&'a str>>);
+
+/// A namespace, and the digits of a name. Names that differ in digits, such as `menu-v1` and `menu-v2`, are different Services and
+/// not misspellings.
+type Family = (String, String);
+
+fn family(key: &ObjectKey) -> Family {
+    (key.namespace.to_string(), key.name.matches(char::is_numeric).collect())
+}
 
 impl<'a> UnusedServices<'a> {
     /// Finds the unused Services.
     pub fn new(objects: &'a ObjectSet, translation: &Translation) -> Self {
         let backends = translation.plans.values().flat_map(|plan| plan.config.backends.keys());
         let used = BTreeSet::from_iter(backends.map(|backend| &backend.object));
-        Self(objects.services.keys().filter(|key| !used.contains(key)).collect())
+        let mut families = BTreeMap::<_, Vec<_>>::new();
+        for key in objects.services.keys().filter(|key| !used.contains(key)) {
+            families.entry(family(key)).or_default().push(key.name.as_str());
+        }
+        Self(families)
     }
 
     /// Returns a hint for a message that calls a Service missing, if an unused one has nearly its name.
@@ -130,16 +142,11 @@ impl<'a> UnusedServices<'a> {
 }
 
 /// Returns an unused Service whose name is nearly that of one which a message calls missing.
-fn misspelled_service<'a>(message: &str, unused: &[&'a ObjectKey]) -> Option<&'a str> {
+fn misspelled_service<'a>(message: &str, unused: &BTreeMap<Family, Vec<&'a str>>) -> Option<&'a str> {
     message.split("Service `").skip(1).find_map(|rest| {
         let (name, _) = rest.split_once("` ").filter(|(_, why)| why.starts_with(ABSENT))?;
         let key: ObjectKey = name.parse().ok()?;
-        // Names that differ in digits, such as `menu-v1` and `menu-v2`, are different Services and not misspellings.
-        let digits = |name: &str| String::from_iter(name.matches(char::is_numeric));
-        let others = unused
-            .iter()
-            .filter(|other| other.namespace == key.namespace && digits(&other.name) == digits(&key.name));
-        closest(&key.name, others.map(|other| other.name.as_str()))
+        closest(&key.name, unused.get(&family(&key))?.iter().copied())
     })
 }
 

@@ -45,6 +45,7 @@ impl Backends {
         let hosts = annotated.iter().flat_map(|port| &port.targets).map(|(host, _)| host.as_str());
         let hosts = hosts.chain(self.overrides.iter().map(|backend| backend.host.as_str())).collect();
         lines.extend(self.names.follow(hosts).await);
+        let mut slices = postern_input::slices::by_service(objects);
         for Annotated { service, port, targets } in annotated {
             let mut addresses = Vec::new();
             for (host, port) in &targets {
@@ -53,7 +54,7 @@ impl Backends {
                 addresses.extend(found);
             }
             ServiceEndpoints { kind: BackendKind::Service, service, port: Some(port), h2c: false, addresses }
-                .replace_slices(objects);
+                .replace_slices(objects, &mut slices);
         }
         self.cleartext.clear();
         let mut all = Vec::new();
@@ -62,7 +63,7 @@ impl Backends {
         }
         for endpoints in all {
             self.cleartext.extend(&endpoints.addresses);
-            if !endpoints.apply_to(objects) {
+            if !endpoints.apply_to(objects, &mut slices) {
                 lines.push(unused(&endpoints, objects));
             }
         }

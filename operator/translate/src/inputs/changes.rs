@@ -13,6 +13,7 @@ use super::foreign::ForeignGuards;
 use super::parents::Parents;
 use super::parsed::Parsed;
 use super::quotas::Usage;
+use super::selectors::Labeled;
 use super::slices::Slices;
 use super::targets::{Target, Targets};
 use super::{Dependency, Input, Inputs, Refreshed};
@@ -141,13 +142,13 @@ impl Changes {
     /// Updates the index of policy targets for the policies and labels that changed, and marks the old and new targets as
     /// changed.
     fn follow_policies(&mut self, index: &mut Targets, states: [&ObjectSet; 2]) {
-        let mut targets = Vec::new();
+        let (mut targets, mut labeled) = (Vec::new(), Labeled::new(states[1]));
         for ((kind, policy), target) in index.follow_labels(states) {
             self.note([Subject::Selected(kind, &policy)]);
             targets.push((kind, target));
         }
         for (kind, keys) in self.objects.iter().filter(|(kind, _)| kind.role() == Role::Descendant) {
-            let of_kind = keys.iter().flat_map(|key| index.refresh(&(*kind, key.clone()), states[1]));
+            let of_kind = keys.iter().flat_map(|key| index.refresh(&(*kind, key.clone()), &mut labeled));
             targets.extend(of_kind.map(|target| (*kind, target)));
         }
         targets.into_iter().for_each(|(kind, target)| self.add_policy_target(kind, target));

@@ -1,5 +1,7 @@
 //! The `targetSelectors` of policies: which objects they select, and which objects have other labels than before.
 
+use std::collections::BTreeMap;
+
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_api::kinds::{Kind, ObjectSet};
 use postern_api::types::{
@@ -41,6 +43,58 @@ pub fn selects(selector: &TargetSelector, object_kind: Kind, object: &ObjectMeta
 
 /// Objects by name, each with its metadata unless it is gone.
 type Found<'a> = Vec<(&'a ObjectKey, Option<&'a ObjectMeta>)>;
+
+/// Finds the objects that selectors select. Each of many policies would otherwise test every object of its namespace.
+pub(super) struct Labeled<'a> {
+    pub(super) objects: &'a ObjectSet,
+    /// The objects of a kind in a namespace, by the value of one label. Each part is built when a selector first needs it.
+    by_label: BTreeMap<(ObjectKind, String, String), BTreeMap<&'a str, Found<'a>>>,
+}
+
+impl<'a> Labeled<'a> {
+    pub(super) fn new(objects: &'a ObjectSet) -> Self {
+        Self { objects, by_label: BTreeMap::new() }
+    }
+
+    /// Returns the objects of a kind in a namespace whose labels fulfill a selector.
+    pub(super) fn selected(
+        &mut self,
+        kind: ObjectKind,
+        namespace: &str,
+        selector: &TargetSelector,
+    ) -> Vec<&'a ObjectKey> {
+        let objects = self.objects;
+        let all = || (Selectable::new(kind).in_namespace)(objects, namespace);
+        let mut having = |name: &String, values: &[String]| {
+            let by_value =
+                self.by_label.entry((kind, namespace.to_owned(), name.clone())).or_insert_with(|| {
+                    let mut by_value = BTreeMap::<_, Vec<_>>::new();
+                    for (key, object) in all() {
+                        if let Some(value) = object.and_then(|it| it.labels.as_ref()?.get(name)) {
+                            by_value.entry(value.as_str()).or_default().push((key, object));
+                        }
+                    }
+                    by_value
+                });
+            // Only counted, since a label that all objects have must not cost each policy a copy.
+            values.iter().filter_map(|value| by_value.get(value.as_str())).map(Vec::len).sum::<usize>()
+        };
+        let equal =
+            selector.match_labels.iter().flatten().map(|(name, value)| (name, std::slice::from_ref(value)));
+        let listed = selector.match_expressions.iter().filter(|it| matches!(it.operator, LabelOperator::In));
+        let required = equal.chain(listed.map(|it| (&it.key, it.values.as_slice())));
+        let candidates = match required.min_by_key(|(name, values)| having(name, values)) {
+            Some((name, values)) => {
+                let by_value = &self.by_label[&(kind, namespace.to_owned(), name.clone())];
+                values.iter().filter_map(|value| by_value.get(value.as_str())).flatten().copied().collect()
+            }
+            None => all(),
+        };
+        let selected =
+            candidates.into_iter().filter(|(_, object)| object.is_some_and(|it| matches(selector, it)));
+        selected.map(|(key, _)| key).collect()
+    }
+}
 
 /// The objects of a kind that is known only at run time.
 pub(crate) struct Selectable {

@@ -8,7 +8,7 @@ use postern_api::kinds::{AnyDescendant, Kind, ObjectRef, ObjectSet};
 use postern_api::types::PolicyTargetReference;
 use postern_config::{BackendKind, ObjectKey, RouteKind, RouteName, SharedMap};
 
-use super::selectors::{self, Selectable};
+use super::selectors::{self, Labeled, Selectable};
 
 /// A kind of object that policies can target.
 #[derive(Clone, Copy, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
@@ -147,8 +147,8 @@ pub(super) struct Targets {
 
 impl Targets {
     /// Updates the index for one changed policy. Returns the policy's old and new targets.
-    pub(super) fn refresh(&mut self, name: &ObjectRef, objects: &ObjectSet) -> Vec<Target> {
-        let (namespace, policy) = (&name.1.namespace, objects.descendant(name.0, &name.1));
+    pub(super) fn refresh(&mut self, name: &ObjectRef, labeled: &mut Labeled<'_>) -> Vec<Target> {
+        let (namespace, policy) = (&name.1.namespace, labeled.objects.descendant(name.0, &name.1));
         let mut now = BTreeSet::from_iter(policy.iter().flat_map(named));
         let may_select =
             !self.selecting.is_empty() || policy.is_some_and(|policy| !policy.target_selectors.is_empty());
@@ -159,9 +159,10 @@ impl Targets {
             let policy = policy.filter(has_kind);
             self.selecting.set(&(kind, name.1.clone(), name.0), policy.map(drop));
             let Some(policy) = policy else { continue };
-            let all = (Selectable::new(kind).in_namespace)(objects, namespace).into_iter();
-            let selected = all.filter(|(_, object)| selects(&policy, kind, *object));
-            now.extend(selected.map(|(key, _)| (Target { kind, key: key.clone() }, None)));
+            for selector in policy.target_selectors.iter().filter(|it| selectors::kind(it) == Some(kind)) {
+                let selected = labeled.selected(kind, namespace, selector);
+                now.extend(selected.into_iter().map(|key| (Target { kind, key: key.clone() }, None)));
+            }
         }
         let before = BTreeSet::from_iter(self.places(name).cloned());
         before.symmetric_difference(&now).for_each(|place| self.set(name, place, now.contains(place)));
