@@ -4,13 +4,13 @@
 //! Removing a header never makes more conditions hold. So if such a request exists, there is also one that has only what the
 //! match and the required regions ask for.
 
-use std::collections::{HashMap, HashSet};
 use std::ptr;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use foldhash::{HashMap, HashSet};
 use http::{HeaderMap, Method};
-use postern_config::routing::compiled::RegexCompiler;
+use postern_config::routing::compiled::{PathCondition, RegexCompiler};
 use postern_config::routing::{Advantage, Candidate, Layer4Table, ListenerTable, RouteTable, Rule};
 use postern_config::{
     Guards, Hostname, ObjectKey, Port, Route, RouteKind, RouteMatch, RouteName, RouteRule, RuleAction,
@@ -87,13 +87,26 @@ pub fn find<'a, T>(
     let mut finder = Finder { explorer: Explorer::default(), options: &options.conditions, visit };
     let mut undecided = Vec::new();
     for (port, listeners) in table.ports() {
-        let mut all: HashMap<Taker, Vec<Wanted<T>>> = HashMap::new();
+        let (mut all, mut hostnames) = (HashMap::default(), Hostnames::default());
+        let mut is_on_named_hosts = true;
         for listener in listeners.listeners() {
             for candidate in listener.candidates().map(Some).chain([None]) {
-                all.insert(taker(listener, candidate), wanted(listener.name(), candidate));
+                candidate.inspect(|candidate| hostnames.add_conditions(candidate));
+                let own = wanted(listener.name(), candidate);
+                if own.is_empty() {
+                    continue;
+                }
+                match candidate.and_then(Candidate::hostname) {
+                    Some(hostname @ Hostname::Exact(_)) => hostnames.add(hostname),
+                    _ => is_on_named_hosts = false,
+                }
+                all.insert(taker(listener, candidate), own);
             }
         }
-        let mut hostnames = Hostnames::of(&[listeners]);
+        // A search for one application need not visit the hosts of all others.
+        if !is_on_named_hosts {
+            hostnames = Hostnames::of(&[listeners]);
+        }
         for region in regions(all.values().flatten()) {
             region.hostnames.iter().for_each(|hostname| hostnames.add(hostname));
             hostnames.add_conditions(&region.conditions);
@@ -165,9 +178,27 @@ fn may_swap(winner: &Candidate<()>, loser: &Candidate<()>) -> bool {
         && !winner.rule().provenance().is_converted()
 }
 
+/// Drops the matches that have no path in common with any of a few `takers`, and so cannot divide their requests.
+fn keep_overlapping(cutting: &mut Vec<&Candidate<()>>, takers: &[Option<&Candidate<()>>]) {
+    /// With more, the comparisons would take longer than they save.
+    const FEW: usize = 64;
+    fn literal(candidate: &Candidate<()>) -> &str {
+        match &candidate.path {
+            PathCondition::Exact(path) | PathCondition::Prefix(path) => path,
+            PathCondition::RegularExpression(_) => "",
+        }
+    }
+    if takers.len() <= FEW {
+        let paths = Vec::from_iter(takers.iter().map(|taker| taker.map_or("", literal)));
+        cutting.retain(|other| {
+            paths.iter().any(|path| path.starts_with(literal(other)) || literal(other).starts_with(path))
+        });
+    }
+}
+
 /// Returns each region of the `Wanted` values once.
 fn regions<'w, T: 'w>(wanted: impl Iterator<Item = &'w Wanted<T>>) -> Vec<&'w Region> {
-    let mut seen = HashSet::new();
+    let mut seen = HashSet::default();
     let all = wanted.flat_map(|wanted| wanted.within.iter().flatten().chain(&wanted.outside));
     all.filter(|region| seen.insert(Rc::as_ptr(region))).map(|region| &**region).collect()
 }
@@ -207,15 +238,15 @@ impl<T> Finder<'_, T> {
         let buckets = listener.buckets_for(&host.sample);
         let mut cutting = Vec::from_iter(buckets.iter().flat_map(|bucket| bucket.candidates()));
         self.explorer.effort.spend(Effort::CONDITION * cutting.len() as u64)?;
-        let wanted = cutting
-            .iter()
-            .copied()
-            .map(Some)
-            .chain([None])
-            .flat_map(|candidate| &all[&taker(listener, candidate)]);
-        let wanted = Vec::from_iter(wanted.filter(|wanted| {
-            wanted.within.iter().all(|choice| choice.iter().any(|region| region.has_host(&host.sample)))
-        }));
+        let of_taker = |candidate| all.get(&taker(listener, candidate)).into_iter().flatten();
+        let candidates = cutting.iter().copied().map(Some).chain([None]);
+        let wanted =
+            candidates.flat_map(|candidate| of_taker(candidate).map(move |wanted| (candidate, wanted)));
+        let (takers, wanted): (Vec<_>, Vec<_>) = wanted
+            .filter(|(_, wanted)| {
+                wanted.within.iter().all(|choice| choice.iter().any(|region| region.has_host(&host.sample)))
+            })
+            .unzip();
         if wanted.is_empty() {
             return Ok(false);
         }
@@ -224,15 +255,16 @@ impl<T> Finder<'_, T> {
         if !host.is_single && cutting.iter().any(|candidate| has_host_expression(candidate)) {
             return Err(Obstacle::HostExpression);
         }
-        let paths = paths::samples(&cutting, &mut self.explorer.automata, &mut self.explorer.effort)?;
         let lookup = Effort::of_lookup(&cutting);
+        keep_overlapping(&mut cutting, &takers);
+        let paths = paths::samples(&cutting, &mut self.explorer.automata, &mut self.explorer.effort)?;
         for path in paths.iter().map(String::as_str).chain(["*"]) {
             let on_path = on_path(&buckets, path);
             self.explorer.effort.spend(lookup + Effort::CONDITION * on_path.len() as u64)?;
             for (position, candidate) in takers_at_any_age(&on_path).into_iter().enumerate() {
                 let class =
                     Class { port, host: &host.sample, path, taker: candidate, earlier: &on_path[..position] };
-                for wanted in &all[&taker(listener, candidate)] {
+                for wanted in all.get(&taker(listener, candidate)).into_iter().flatten() {
                     if self.in_class(&class, wanted)? {
                         return Ok(true);
                     }

@@ -68,7 +68,11 @@ pub enum Condition {
 }
 
 impl<'a, A> Explanation<'a, A> {
-    pub(super) fn new(listener: &'a ListenerTable<A>, request: &Request<'_>) -> Self {
+    pub(super) fn new(
+        listener: &'a ListenerTable<A>,
+        candidates: impl Iterator<Item = &'a Candidate<A>>,
+        request: &Request<'_>,
+    ) -> Self {
         let (mut winner, mut scan) = (None, Scan::new(Budget::unlimited()));
         let path = merge_slashes(request.path);
         let explain = |candidate: &'a Candidate<A>| {
@@ -76,10 +80,7 @@ impl<'a, A> Explanation<'a, A> {
                 Verdict::new(mismatch(candidate, &path, request, &mut scan), candidate.rank(), &mut winner);
             ExplainedCandidate { candidate, verdict }
         };
-        Self {
-            candidates: listener.candidates().map(explain).collect(),
-            is_refused: listener.select(request).is_err(),
-        }
+        Self { candidates: candidates.map(explain).collect(), is_refused: listener.select(request).is_err() }
     }
 
     /// Returns the candidate that is selected; `None` if none matches, or the request is refused.

@@ -9,6 +9,7 @@ use postern_config::{BackendKey, Hostname, ObjectKey, PathMatch, RouteMatch};
 use postern_dataplane::dry_run::normalized_path;
 use serde::Deserialize;
 
+use super::survey::Survey;
 use crate::describe::access::Protection;
 use crate::describe::destination::Destination;
 use crate::input::Input;
@@ -171,17 +172,18 @@ impl BackendName {
     }
 
     /// Finds the backends of all Gateways that may lead to the same endpoints.
-    pub fn find_aliases(&mut self, input: &Input) {
-        let configs = || input.translation.plans.values().map(|plan| &*plan.config);
+    pub(super) fn find_aliases<'s, 'i: 's>(
+        &mut self,
+        input: &Input,
+        surveys: impl Iterator<Item = &'s Survey<'i>>,
+    ) {
+        let configs = input.translation.plans.values().map(|plan| &*plan.config);
         let mut named =
-            Vec::from_iter(configs().flat_map(|config| Destination::all_of(input, config, &self.object)));
+            Vec::from_iter(configs.flat_map(|config| Destination::all_of(input, config, &self.object)));
         named.retain(|destination| self.names(destination.key()));
-        for config in configs() {
-            for key in config.backends.keys() {
-                let destination = Destination::new(input, config, key);
-                if named.iter().any(|own| own.may_overlap(&destination)) {
-                    self.aliases.insert(key.clone());
-                }
+        for (key, destination) in surveys.flat_map(Survey::destinations) {
+            if named.iter().any(|own| own.may_overlap(destination)) {
+                self.aliases.insert((*key).clone());
             }
         }
     }

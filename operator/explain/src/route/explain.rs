@@ -39,12 +39,11 @@ pub(super) fn explain(
     if let Some(listener) = port.listener(&request.host).filter(|_| reason != Some("misdirected")) {
         explained.listener = ListenerView::new(config, listener.name());
         if let Some(routed) = &run.routed {
-            add_candidates(
-                &mut explained,
-                config,
-                &listener.explain(&request.routed(&routed.target, &routed.headers)),
-                request.lists_candidates,
-            );
+            let (routed, lists_all) =
+                (request.routed(&routed.target, &routed.headers), request.lists_candidates);
+            let routing =
+                if lists_all { listener.explain(&routed) } else { listener.explain_on_host(&routed) };
+            add_candidates(&mut explained, config, &routing, lists_all);
         }
         let reaches_guards = rule.is_some() || run.last_step() >= Step::Guards || reason == Some("no_route");
         if reaches_guards && let Some(place) = Place::of_rule(config, listener.name(), rule) {

@@ -181,6 +181,15 @@ impl<A> ListenerTable<A> {
 
     /// Evaluates every candidate and explains the result. This is not meant for the request path.
     pub fn explain(&self, request: &Request<'_>) -> Explanation<'_, A> {
-        Explanation::new(self, request)
+        Explanation::new(self, self.candidates(), request)
+    }
+
+    /// Explains a request with the same result, but leaves out the candidates for other hosts.
+    pub fn explain_on_host(&self, request: &Request<'_>) -> Explanation<'_, A> {
+        Explanation::new(
+            self,
+            self.buckets_for(request.host).into_iter().flat_map(Bucket::candidates),
+            request,
+        )
     }
 }

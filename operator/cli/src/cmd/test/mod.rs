@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
-use postern_explain::every::{self, Counterexample, Entry, Proof};
+use postern_explain::every::{Counterexample, Entry, Proof, Prover};
 use postern_explain::expect::{self, Case, Difference};
 use postern_explain::gaps::{self, Question};
 use postern_explain::{describe, route};
@@ -144,7 +144,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     if cases.iter().any(|(_, case)| matches!(case, Test::Every(_))) {
         warn_of_risks(&whole);
     }
-    let (mut tests, mut tested) = (Vec::new(), BTreeSet::new());
+    let (prover, mut tests, mut tested) = (Prover::new(&whole), Vec::new(), BTreeSet::new());
     for (file, case) in cases {
         tests.push(match case {
             Test::Request(case) => judge(&input, file, &case)?,
@@ -152,9 +152,9 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
                 // Finding the rules that an `every` test covers takes as long as running the test, and coverage is shown only if
                 // there is also a test of a single request.
                 if has_requests {
-                    tested.extend(every::rules(&whole, &entry));
+                    tested.extend(prover.rules(&entry));
                 }
-                prove(&whole, file, &entry)?
+                prove(&prover, file, &entry)?
             }
         });
     }
@@ -183,8 +183,14 @@ fn not_tests(file: &str, text: &str, error: &str) -> Failure {
 
 fn judge(input: &Input, file: String, case: &Case) -> Result<Outcome, Failure> {
     let invalid = |error: String| Failure::Unreadable(Message::new(format!("{file}: {error}")));
-    let request = case.request().map_err(invalid)?;
-    let explained = route::ask(input, case.gateway.as_ref(), &request)?;
+    let mut request = case.request().map_err(invalid)?;
+    request.lists_candidates = false;
+    let mut explained = route::ask(input, case.gateway.as_ref(), &request)?;
+    // Only the slower explanation says whether a route of an unreadable Gateway may take the request.
+    if explained.winner.is_none() && !input.unreadable_gateways().is_empty() {
+        request.lists_candidates = true;
+        explained = route::ask(input, case.gateway.as_ref(), &request)?;
+    }
     let mut differences = case.expect.differences(&request, &explained);
     let gaps = gaps::of(input, Question::Requests(request.host.parse().ok().as_ref()));
     differences.extend(gaps.first().map(|gap| Difference {
@@ -210,8 +216,8 @@ fn warn_of_risks(input: &Input) {
     }
 }
 
-fn prove(input: &Input, file: String, entry: &Entry) -> Result<Outcome, Failure> {
-    let Proof { differences, counterexamples, grounds } = every::prove(input, entry)?;
+fn prove(prover: &Prover<'_>, file: String, entry: &Entry) -> Result<Outcome, Failure> {
+    let Proof { differences, counterexamples, grounds } = prover.prove(entry)?;
     Ok(Outcome { file, request: entry.to_string(), rule: None, differences, counterexamples, grounds })
 }
 
