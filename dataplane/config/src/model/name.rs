@@ -20,6 +20,8 @@ pub struct ObjectKey(Arc<KeyParts>);
 /// The fields of an [`ObjectKey`].
 #[derive(Eq, Hash, PartialEq)]
 pub struct KeyParts {
+    /// The first bytes of `namespace/` and of the name. They decide most comparisons without reading the texts.
+    heads: (u64, u64),
     /// The object's namespace.
     pub namespace: String,
     /// The object's name.
@@ -29,13 +31,22 @@ pub struct KeyParts {
 impl ObjectKey {
     /// Creates the key `namespace/name`.
     pub fn new(namespace: impl Into<String>, name: impl Into<String>) -> Self {
-        Self(Arc::new(KeyParts { namespace: namespace.into(), name: name.into() }))
+        let (namespace, name): (String, String) = (namespace.into(), name.into());
+        let heads = (head(namespace.bytes().chain(*b"/")), head(name.bytes()));
+        Self(Arc::new(KeyParts { heads, namespace, name }))
     }
 
     /// Returns the namespace and the name.
     pub fn parts(&self) -> (&str, &str) {
         (&self.namespace, &self.name)
     }
+}
+
+/// Returns the first eight bytes of a text as a number. Texts with different numbers have the order of these.
+fn head(text: impl Iterator<Item = u8>) -> u64 {
+    let mut bytes = [0; size_of::<u64>()];
+    bytes.iter_mut().zip(text).for_each(|(place, byte)| *place = byte);
+    u64::from_be_bytes(bytes)
 }
 
 impl Deref for ObjectKey {
@@ -54,16 +65,28 @@ impl fmt::Debug for ObjectKey {
 
 impl Ord for ObjectKey {
     fn cmp(&self, other: &Self) -> Ordering {
-        let (ours, theirs) = (self.namespace.as_bytes(), other.namespace.as_bytes());
-        let common = ours.len().min(theirs.len());
-        // Where one namespace ends, its text goes on with the slash.
-        let next = |namespace: &[u8]| namespace.get(common).copied().unwrap_or(b'/');
-        ours[..common]
-            .cmp(&theirs[..common])
-            .then_with(|| next(ours).cmp(&next(theirs)))
-            .then_with(|| ours.len().cmp(&theirs.len()))
-            .then_with(|| self.name.cmp(&other.name))
+        let (ours, theirs) = (&*self.0, &*other.0);
+        let namespaces = ours.heads.0.cmp(&theirs.heads.0).then_with(|| {
+            let is_short =
+                ours.namespace.len() < size_of::<u64>() && ours.namespace.len() == theirs.namespace.len();
+            if is_short {
+                Ordering::Equal
+            } else {
+                compare_namespaces(ours.namespace.as_bytes(), theirs.namespace.as_bytes())
+            }
+        });
+        namespaces.then(ours.heads.1.cmp(&theirs.heads.1)).then_with(|| ours.name.cmp(&theirs.name))
     }
+}
+
+fn compare_namespaces(ours: &[u8], theirs: &[u8]) -> Ordering {
+    let common = ours.len().min(theirs.len());
+    // Where one namespace ends, its text goes on with the slash.
+    let next = |namespace: &[u8]| namespace.get(common).copied().unwrap_or(b'/');
+    ours[..common]
+        .cmp(&theirs[..common])
+        .then_with(|| next(ours).cmp(&next(theirs)))
+        .then_with(|| ours.len().cmp(&theirs.len()))
 }
 
 impl PartialOrd for ObjectKey {

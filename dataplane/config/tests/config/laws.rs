@@ -224,3 +224,14 @@ proptest! {
         prop_assert!(!once.split('/').any(|segment| segment == "." || segment == ".."));
     }
 }
+
+proptest! {
+    /// Few letters give many long common beginnings. `-` comes before the slash, and `0` after it.
+    #[test]
+    fn object_keys_have_the_order_of_their_texts(parts in prop::array::uniform4("a{0,10}[-0a]{0,3}")) {
+        let [ours, theirs] = [0, 2].map(|at| postern_config::ObjectKey::new(&parts[at], &parts[at + 1]));
+        prop_assert_eq!(ours.cmp(&theirs), ours.to_string().cmp(&theirs.to_string()));
+        let neighbor = postern_config::ObjectKey::new(&parts[0], &parts[3]);
+        prop_assert_eq!(ours.cmp(&neighbor), parts[1].cmp(&parts[3]));
+    }
+}

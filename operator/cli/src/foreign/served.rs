@@ -1,11 +1,13 @@
 //! The objects that Postern serves, and which of them a setting of another implementation would affect.
 
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::ObjectKey;
 use postern_convert::targets::Target;
 use postern_explain::describe::service_of;
 use postern_input::Input;
+use postern_translate::Translation;
 use postern_translate::kinds::Kind;
 
 /// The objects that Postern serves.
@@ -13,26 +15,19 @@ pub struct Served {
     /// Gateways, ListenerSets, routes and backends.
     pub objects: BTreeSet<Target>,
     /// The parents of served routes, each with the section that the route names and the route. Some belong to another controller.
-    children: BTreeMap<Target, Vec<(Target, Target)>>,
+    children: OnceCell<BTreeMap<Target, Vec<(Target, Target)>>>,
 }
 
 impl Served {
     /// Collects the served objects from a translation.
-    pub fn new(Input { snapshot, translation, .. }: &Input) -> Self {
+    pub fn new(Input { translation, .. }: &Input) -> Self {
         let statuses = &translation.statuses;
-        let routes = Vec::from_iter(statuses.routes.keys().map(|it| Target::new(it.kind.into(), &it.key)));
-        let mut children = BTreeMap::<_, Vec<_>>::new();
-        for route in &routes {
-            for parent in route.ancestors(&snapshot.objects) {
-                children.entry(parent.whole()).or_default().push((parent, route.clone()));
-            }
-        }
-        let mut objects = BTreeSet::from_iter(routes);
+        let mut objects = BTreeSet::from_iter(routes(translation));
         objects.extend(statuses.gateways.keys().map(|key| Target::new(Kind::Gateway, key)));
         objects.extend(statuses.listener_sets.keys().map(|key| Target::new(Kind::ListenerSet, key)));
         let backends = translation.plans.values().flat_map(|plan| plan.config.backends.keys());
         objects.extend(backends.map(service_of).map(|(kind, key)| Target::new(kind.into(), &key)));
-        Self { objects, children }
+        Self { objects, children: OnceCell::new() }
     }
 
     /// Returns whether Postern serves nothing.
@@ -54,9 +49,22 @@ impl Served {
         if self.objects.contains(&target.whole()) {
             return vec![target.whole()];
         }
-        let children = self.children.get(&target.whole()).into_iter().flatten();
+        let children = self.children.get_or_init(|| {
+            let mut children = BTreeMap::<_, Vec<_>>::new();
+            for route in routes(&input.translation) {
+                for parent in route.ancestors(&input.snapshot.objects) {
+                    children.entry(parent.whole()).or_default().push((parent, route.clone()));
+                }
+            }
+            children
+        });
+        let children = children.get(&target.whole()).into_iter().flatten();
         children.filter(|(parent, _)| parent.overlaps(target)).map(|(_, route)| route.clone()).collect()
     }
+}
+
+fn routes(translation: &Translation) -> impl Iterator<Item = Target> {
+    translation.statuses.routes.keys().map(|it| Target::new(it.kind.into(), &it.key))
 }
 
 /// Returns `HTTPRoute shop/app and 2 more`.

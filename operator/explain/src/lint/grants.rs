@@ -16,8 +16,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         return Vec::new();
     }
     let mut snapshot = linted.input.snapshot.clone();
-    let mut translator = Translator::default();
-    let with = translator.translate(&snapshot);
+    let (mut translator, mut with) = (Translator::default(), None);
     let mut findings = Vec::new();
     let grants = linted.input.snapshot.objects.reference_grants.iter();
     // Check only the grants for Gateway API kinds in fully known namespaces: objects that we do not read may use the others.
@@ -26,6 +25,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         grant.spec.from.iter().all(|from| from.group == GROUP && !is_unseen(&from.namespace))
     };
     for (key, grant) in grants.filter(|(_, grant)| is_ours(grant)) {
+        let with = with.get_or_insert_with(|| translator.translate(&snapshot));
         snapshot.objects.reference_grants.remove(key);
         let without = translator.translate(&snapshot);
         if (&without.plans, &without.statuses) == (&with.plans, &with.statuses) {
