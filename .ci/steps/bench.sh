@@ -1,8 +1,8 @@
 # Measurements that need an idle machine. A missed time is only reported, and every other failure fails the run.
 
 # `loop` is last, since its edits make cargo compile our crates again.
-steps=(tools programs latency edits tenants overload page-times replay-times proofs class-proof ingress-scale timed-tests
-  microbenchmarks proxies large-fleet class-edits models rivals loop)
+steps=(tools programs latency edits tenants overload page-times replay-times commands proofs class-proof ingress-scale
+  timed-tests microbenchmarks proxies large-fleet class-edits models rivals loop)
 
 # Times changes of routes, and new Gateways.
 latency() { time_changes; }
@@ -46,6 +46,12 @@ replay-times() (
   # The benchmark has one message for time and memory. Without a limit on time, it fails only for memory or a wrong verdict.
   "${benchmark[@]}" inf
   note_missed_time
+)
+
+# Times each command, and starts and reloads of `postern serve`, with 10, 1,000 and 10,000 routes.
+commands() (
+  programs
+  timed ', goal [0-9.]+$' python3 operator/cli/benches/commands/main.py "$POSTERN_PROGRAMS/postern"
 )
 
 # Measures a proof of `postern test` over 5,000 routes. The benchmark ends at the first time that is above 5 seconds.
