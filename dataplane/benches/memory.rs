@@ -25,7 +25,6 @@ fn main() -> Result<(), Box<dyn Error>> {
         }
         return Ok(());
     };
-    postern_dataplane::install_crypto();
     let config = Arc::new(config(count)?);
     let held = resident()?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;

@@ -37,4 +37,4 @@ pub use self::settings::{
 };
 pub use self::state::ProcessBudgets;
 pub use self::telemetry::log_level::{LogHandle, log_filter, without_packet_warnings};
-pub use self::tls::{check_certificate, install_crypto, system_root_store};
+pub use self::tls::{check_certificate, system_root_store};

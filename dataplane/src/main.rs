@@ -11,7 +11,7 @@ use postern_config::Config;
 use postern_dataplane::admin::{self, Readiness};
 use postern_dataplane::{
     AccessLogOutput, Arguments, Binds, Channel, Dns, Location, LogHandle, Plane, Settings, Subscriber,
-    install_crypto, log_filter, own_cgroups,
+    log_filter, own_cgroups,
 };
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::{oneshot, watch};
@@ -26,7 +26,6 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 const DRAIN: Duration = Duration::from_secs(60);
 
 fn main() -> ExitCode {
-    install_crypto();
     let arguments = Arguments::parse();
     let (filter, log) = reload::Layer::new(log_filter(&Config::default()));
     let lines = tracing_subscriber::fmt::layer().with_writer(std::io::stderr).json();

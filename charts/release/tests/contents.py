@@ -57,7 +57,7 @@ def check_archive(path, name, program, krew):
 def check_sbom(sbom, programs, licenses):
     components = {f"{it['name']}-{it['version']}": it for it in sbom["components"]}
     names = {it["name"] for it in sbom["components"]}
-    assert {"glibc", "rust-std", "pingora-core", "ring", "kube", "preact", "htm"} <= names
+    assert {"glibc", "rust-std", "pingora-core", "aws-lc-sys", "kube", "preact", "htm"} <= names
     # CycloneDX takes a component that is not in the graph to have unknown dependencies.
     assert {it["ref"] for it in sbom["dependencies"]} == {"image", *(it["bom-ref"] for it in sbom["components"])}
     assert sbom["serialNumber"] == uuid.UUID(sbom["serialNumber"]).urn

@@ -3,6 +3,7 @@
 mod backoff;
 mod key_exchange;
 mod key_pair;
+mod keys;
 mod lock;
 mod log_filter;
 pub mod otlp;
@@ -11,8 +12,9 @@ mod sockets;
 mod token_bucket;
 
 pub use backoff::Backoff;
-pub use key_exchange::with_post_quantum;
+pub use key_exchange::without_post_quantum;
 pub use key_pair::new_key_pair;
+pub use keys::{SUPPORTED_KEYS, unsupported_key};
 pub use lock::lock;
 pub use log_filter::{log_filter, log_variable};
 pub use process::ProcessStats;

@@ -2,12 +2,12 @@
 
 use std::cell::RefCell;
 
+use aws_lc_rs::rand::{SecureRandom, SystemRandom};
 use http::{HeaderMap, HeaderName, HeaderValue};
-use ring::rand::{SecureRandom, SystemRandom};
 
 /// The longest ID that is kept, in bytes. A UUID has 36, and the `X-Amzn-Trace-Id` of AWS about 90.
 const MAX_LENGTH: usize = 128;
-/// How many IDs one system call provides the random bytes for.
+/// How many IDs one call of the generator provides the random bytes for.
 const BATCH: usize = 64;
 
 thread_local! {
@@ -47,7 +47,7 @@ fn generate() -> HeaderValue {
     HeaderValue::from_bytes(&text).expect("hexadecimal digits and dashes")
 }
 
-/// Returns random bytes of the operating system. Clients see their IDs, and could work out those of others from a fast generator.
+/// Returns secure random bytes. Clients see their IDs, and could work out those of others from a fast generator.
 fn random() -> [u8; 16] {
     RANDOM.with_borrow_mut(|batch| {
         if batch.is_empty() {

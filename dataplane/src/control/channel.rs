@@ -126,7 +126,7 @@ impl Channel {
             let certificate = certificate.map_err(|error| wrong(io::Error::other(error)))?;
             roots.add(certificate).map_err(|error| wrong(io::Error::other(error)))?;
         }
-        let provider = Arc::new(postern_common::with_post_quantum(rustls::crypto::ring::default_provider()));
+        let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
         let config = config.map_err(io::Error::other)?;
         let mut config = config.with_root_certificates(roots).with_no_client_auth();

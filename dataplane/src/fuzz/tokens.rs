@@ -3,11 +3,11 @@
 use std::sync::LazyLock;
 use std::time::Duration;
 
+use aws_lc_rs::hmac;
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use http::{HeaderValue, Uri};
 use postern_config::Audiences;
 use postern_config::access::{Claims, key_set};
-use ring::hmac;
 use serde_json::json;
 
 use crate::guards::provider::Configuration;

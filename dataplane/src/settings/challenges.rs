@@ -17,7 +17,7 @@ pub struct Challenges(Mutex<BTreeMap<String, Arc<ServerConfig>>>);
 impl Challenges {
     /// Begins to present a certificate to the CA that validates a host, which is in lower case.
     pub fn open(&self, host: &str, proof: CertifiedKey) -> Result<(), rustls::Error> {
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let mut config = ServerConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()?
             .with_no_client_auth()

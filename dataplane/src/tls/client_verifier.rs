@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
+use postern_common::unsupported_key;
 use postern_config::ClientValidation;
 use rustls::client::danger::HandshakeSignatureValid;
 use rustls::crypto::{
@@ -15,16 +16,12 @@ use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::{CertificateError, DigitallySignedStruct, DistinguishedName, Error, SignatureScheme};
 use webpki::{EndEntityCert, KeyUsage, VerifiedPath};
 use x509_parser::prelude::{FromDer as _, X509Certificate};
-use x509_parser::public_key::PublicKey;
 
 use super::depth::Depth;
-use super::leaf::{Leaf, Role, content, verify_tls12_with_key};
+use super::leaf::{Leaf, Role, verify_tls12_with_key};
 use super::revocation::RevocationLists;
 use super::trust::Trust;
 use crate::net::ClientCertificate;
-
-/// The sizes of the RSA keys whose signatures the crypto provider verifies, in bits.
-const RSA_BITS: std::ops::RangeInclusive<usize> = 2048..=8192;
 
 /// The verifier of one validation.
 #[derive(Debug)]
@@ -161,23 +158,10 @@ impl ClientVerifier {
     /// somebody else with a signature of the wrong kind. It is also the same for a resumed session, which has no signature.
     fn skips_proof(&self, leaf: &CertificateDer<'_>) -> bool {
         let is_verifiable = || {
-            let (_, certificate) = X509Certificate::from_der(leaf).ok()?;
-            let key = certificate.public_key();
-            let algorithm = content(content(key.raw)?)?;
-            let has_size =
-                !matches!(key.parsed().ok()?, PublicKey::RSA(rsa) if !RSA_BITS.contains(&bits(rsa.modulus)));
-            Some(
-                has_size && self.algorithms.all.iter().any(|it| it.public_key_alg_id().as_ref() == algorithm),
-            )
+            X509Certificate::from_der(leaf).is_ok_and(|(_, it)| unsupported_key(it.public_key()).is_none())
         };
-        self.is_optional && is_verifiable() != Some(true)
+        self.is_optional && !is_verifiable()
     }
-}
-
-/// Returns the number of bits of a big-endian integer.
-fn bits(integer: &[u8]) -> usize {
-    let first = integer.iter().position(|byte| *byte != 0);
-    first.map_or(0, |first| (integer.len() - first) * 8 - integer[first].leading_zeros() as usize)
 }
 
 /// Returns the key of a certificate that webpki does not read, such as one of version 1.

@@ -5,8 +5,10 @@ use std::env;
 use std::ops::Deref;
 use std::sync::{Arc, OnceLock};
 
+use postern_common::{SUPPORTED_KEYS, without_post_quantum};
 use postern_config::{Authority, AuthorityKey, Certificate, CertificateKey, Config, PrivateKey, SharedMap};
 use rustls::crypto::CryptoProvider;
+use rustls::crypto::aws_lc_rs::default_provider;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
@@ -61,15 +63,13 @@ impl<T> Deref for Loaded<T> {
 
 impl Credentials {
     pub(crate) fn new() -> Self {
-        // ring is the default for embedding programs that installed no provider.
-        let installed = CryptoProvider::get_default().map(|provider| CryptoProvider::clone(provider));
-        let mut provider = installed.unwrap_or_else(rustls::crypto::ring::default_provider);
+        let mut provider = default_provider();
         // Prefer what browsers do. Processors have instructions for SHA-256, and none for the SHA-384 of the larger key.
         provider
             .cipher_suites
             .sort_by_key(|it| !it.suite().as_str().is_some_and(|name| name.ends_with("AES_128_GCM_SHA256")));
-        let hybrid_provider = Arc::new(postern_common::with_post_quantum(provider.clone()));
-        let provider = Arc::new(provider);
+        let hybrid_provider = Arc::new(provider.clone());
+        let provider = Arc::new(without_post_quantum(provider));
         let (certificates, authorities) = (Entries::new(), Entries::new());
         Self {
             provider,
@@ -160,7 +160,7 @@ impl<K: Clone + Ord, F: PartialEq, T> Entries<K, F, T> {
 ///
 /// Fails with a message that says what is wrong.
 pub fn check_certificate(certificate: &Certificate) -> Result<(), String> {
-    load(certificate, &rustls::crypto::ring::default_provider()).map(drop)
+    load(certificate, &default_provider()).map(drop)
 }
 
 fn self_signed() -> Result<Certificate, rcgen::Error> {
@@ -184,9 +184,10 @@ fn load(certificate: &Certificate, provider: &CryptoProvider) -> Result<Certifie
     }
     let key = PrivateKeyDer::from_pem_slice(certificate.key.expose().as_bytes())
         .map_err(|error| format!("the private key is not PEM: {error}"))?;
-    let key = provider.key_provider.load_private_key(key).map_err(|_| {
-        "the type of the private key is not supported: use RSA of 2048 bits or more, P-256, P-384 or Ed25519"
-    })?;
+    let key = provider
+        .key_provider
+        .load_private_key(key)
+        .map_err(|_| format!("the type of the private key is not supported: use {SUPPORTED_KEYS}"))?;
     // rustls would compare the keys, but refuses certificates of X.509 version 1. It is for clients to judge those.
     let (_, leaf) = X509Certificate::from_der(&chain[0]).map_err(|_| "the certificate is malformed")?;
     if key.public_key().is_some_and(|public| public.as_ref() != leaf.public_key().raw) {
@@ -218,10 +219,4 @@ pub(super) fn system_roots() -> Trust {
 /// Returns the CAs that data planes trust as those of the system, for other clients in the same program.
 pub fn system_root_store() -> Arc<rustls::RootCertStore> {
     system_roots().roots
-}
-
-/// Installs ring as the process-wide crypto provider. Call it once, first thing in `main`.
-pub fn install_crypto() {
-    // Fails only if a provider is installed already, which is fine: the embedding program chose it.
-    let _ = rustls::crypto::ring::default_provider().install_default();
 }

@@ -210,7 +210,7 @@ impl References {
         let BackendTls { hostname, client_certificate, .. } = settings;
         let server_name = ServerName::try_from(hostname.to_string());
         let server_name = server_name.map_err(|_| format!("`{hostname}` is not a server name"))?;
-        let config = ClientConfig::builder_with_provider(provider(&settings.groups, credentials)?)
+        let config = ClientConfig::builder_with_provider(provider(&settings.groups, credentials))
             .with_safe_default_protocol_versions()
             .map_err(|error| error.to_string())?
             .dangerous()
@@ -227,17 +227,16 @@ impl References {
     }
 }
 
-/// Returns the provider that offers these groups in their order. Fails if this machine has none of them.
-fn provider(groups: &[KeyExchangeGroup], credentials: &Credentials) -> Result<Arc<CryptoProvider>, String> {
+/// Returns the provider that offers these groups in their order.
+fn provider(groups: &[KeyExchangeGroup], credentials: &Credentials) -> Arc<CryptoProvider> {
     if groups.is_empty() {
-        return Ok(Arc::clone(&credentials.provider));
+        return Arc::clone(&credentials.provider);
     }
     let all = &credentials.hybrid_provider;
     let find =
         |wanted: &KeyExchangeGroup| all.kx_groups.iter().find(|it| it.name() == group_id(*wanted)).copied();
-    let kx_groups: Vec<_> = groups.iter().filter_map(find).collect();
-    if kx_groups.is_empty() {
-        return Err("this processor supports none of the groups for the key exchange: add X25519".into());
-    }
-    Ok(Arc::new(CryptoProvider { kx_groups, ..CryptoProvider::clone(all) }))
+    Arc::new(CryptoProvider {
+        kx_groups: groups.iter().filter_map(find).collect(),
+        ..CryptoProvider::clone(all)
+    })
 }

@@ -2,6 +2,7 @@
 
 use std::io;
 
+use postern_common::SUPPORTED_KEYS;
 use rustls::pki_types::UnixTime;
 use rustls::{AlertDescription, CertificateError, Error, OtherError};
 
@@ -10,8 +11,6 @@ const NOTHING_IN_COMMON: &str = "the endpoint has no TLS version, cipher or key 
     or 1.3 with ECDHE and AES-GCM or ChaCha20";
 const UNTRUSTED: &str = "the certificate is not issued by a trusted CA: add its CA, which needs `CA:TRUE`, to \
     `caCertificateRefs`, or have the endpoint send its intermediate certificates";
-const ALGORITHM: &str = "a certificate uses an algorithm that is not supported, such as SHA-1 or P-521: use SHA-256 or better, \
-    with RSA of 2048 bits or more, P-256, P-384 or Ed25519";
 const MALFORMED: &str = "a certificate is malformed: issue it again";
 
 /// Returns the cause of a failed handshake.
@@ -91,7 +90,9 @@ fn of_certificate(error: &CertificateError) -> String {
                 .into()
         }
         CertificateError::UnsupportedSignatureAlgorithmContext { .. }
-        | CertificateError::UnsupportedSignatureAlgorithmForPublicKeyContext { .. } => ALGORITHM.into(),
+        | CertificateError::UnsupportedSignatureAlgorithmForPublicKeyContext { .. } => format!(
+            "a certificate uses an algorithm that is not supported, such as SHA-1: use SHA-256, SHA-384 or SHA-512, with {SUPPORTED_KEYS}"
+        ),
         CertificateError::InvalidPurpose | CertificateError::InvalidPurposeContext { .. } => {
             "the certificate is not for servers: it needs `serverAuth` in its extended key usage, and `digitalSignature` in its key usage".into()
         }
@@ -115,11 +116,12 @@ fn of_other(OtherError(error): &OtherError) -> String {
             "the chain has more intermediate certificates than one of its CAs allows"
         }
         webpki::Error::NameConstraintViolation => {
-            "the certificate has a name that its CA may not issue certificates for"
+            "the certificate has a name that its CA may not issue certificates for, or a CA has name constraints that are not \
+             supported, such as on directory names or email addresses: pin the certificate, or add it to `caCertificateRefs`"
         }
         webpki::Error::UnsupportedCriticalExtension => {
-            "a certificate has a critical extension that is not supported: reissue it without the extension, or mark the \
-             extension as non-critical"
+            "a certificate has a critical extension that is not supported, such as certificate policies: add that certificate to \
+             `caCertificateRefs`, or reissue it with the extension marked as non-critical"
         }
         webpki::Error::MaximumNameConstraintComparisonsExceeded
         | webpki::Error::MaximumPathBuildCallsExceeded

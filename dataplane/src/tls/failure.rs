@@ -123,7 +123,7 @@ fn of_certificate(error: &CertificateError) -> (&'static str, &'static str) {
         | CertificateError::UnsupportedSignatureAlgorithmForPublicKeyContext { .. }
         | CertificateError::ApplicationVerificationFailure => (
             INVALID,
-            "the client certificate uses an algorithm or key that is not supported, such as SHA-1, P-521 or RSA below 2048 bits",
+            "the client certificate uses an algorithm or key that is not supported, such as SHA-1 or RSA below 2048 bits",
         ),
         CertificateError::Other(other) => match other.0.downcast_ref() {
             Some(webpki::Error::UnsupportedCertVersion) => (
@@ -135,9 +135,16 @@ fn of_certificate(error: &CertificateError) -> (&'static str, &'static str) {
                 INVALID,
                 "the client certificate is marked as a CA: issue it with CA:FALSE, or trust its issuer",
             ),
-            Some(webpki::Error::UnsupportedCriticalExtension) => {
-                (INVALID, "the client certificate has a critical extension that is not supported")
-            }
+            Some(webpki::Error::UnsupportedCriticalExtension) => (
+                INVALID,
+                "a certificate of the client has a critical extension that is not supported, such as certificate policies: add that \
+                 certificate to ca.crt",
+            ),
+            Some(webpki::Error::NameConstraintViolation) => (
+                INVALID,
+                "the client certificate has a name that its CA may not issue certificates for, or a CA has name constraints that are \
+                 not supported, such as on directory names or email addresses: add the client certificate to ca.crt",
+            ),
             _ => (INVALID, "the client certificate violates a constraint of its CAs, or is malformed"),
         },
         _ => (INVALID, "the client certificate is malformed"),

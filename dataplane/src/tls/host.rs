@@ -35,7 +35,7 @@ impl HostTls {
     pub(crate) async fn connect(&self, host: &str, tcp: TcpStream) -> Result<TlsStream<TcpStream>, String> {
         let name =
             ServerName::try_from(host.to_owned()).map_err(|_| format!("`{host}` is not a server name"))?;
-        let provider = rustls::crypto::ring::default_provider();
+        let provider = postern_common::without_post_quantum(rustls::crypto::aws_lc_rs::default_provider());
         let algorithms = provider.signature_verification_algorithms;
         let config = ClientConfig::builder_with_provider(Arc::new(provider));
         let config = config.with_safe_default_protocol_versions().map_err(|error| error.to_string())?;

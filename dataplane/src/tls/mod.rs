@@ -22,7 +22,7 @@ mod trust;
 pub(crate) use self::client_auth::{Validation, Vouched};
 pub(crate) use self::client_verifier::validated_intermediates;
 pub(crate) use self::credentials::Credentials;
-pub use self::credentials::{check_certificate, install_crypto, system_root_store};
+pub use self::credentials::{check_certificate, system_root_store};
 pub(crate) use self::endpoint::{EndpointTls, EndpointTlsSettings, HandshakeError, TlsId};
 pub(crate) use self::failure::Failure;
 pub(crate) use self::host::HostTls;

@@ -12,7 +12,7 @@ use crate::net::Algorithms;
 /// The groups follow the suites in a set of [`Algorithms`].
 const FIRST_GROUP: usize = CipherSuite::ALL.len();
 const GROUPS: u16 = ((1 << KeyExchangeGroup::ALL.len()) - 1) << FIRST_GROUP;
-/// Stands for what parameters cannot name: anything else that the crypto provider of an embedding program has.
+/// Stands for what parameters cannot name: anything else that the crypto provider has.
 const OTHER: u16 = 1 << 15;
 
 /// Begins a configuration that accepts only what the parameters allow. Fails if they allow nothing.

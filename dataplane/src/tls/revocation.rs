@@ -301,7 +301,7 @@ mod tests {
 
     #[test]
     fn newer_list_is_skipped_only_if_both_identify_their_keys() {
-        let all = rustls::crypto::ring::default_provider().signature_verification_algorithms;
+        let all = rustls::crypto::aws_lc_rs::default_provider().signature_verification_algorithms;
         for has_ids in [[true, true], [true, false], [false, true], [false, false]] {
             let [(newer, _), (older, key)] = has_ids.map(|has_id| {
                 let (mut list, key) = list_and_key();
@@ -319,7 +319,7 @@ mod tests {
     fn signature_is_verified_once_for_each_key() {
         let (list, signer) = list_and_key();
         let keys = [list_and_key().1, signer];
-        let all = rustls::crypto::ring::default_provider().signature_verification_algorithms;
+        let all = rustls::crypto::aws_lc_rs::default_provider().signature_verification_algorithms;
         // Without algorithms, only the cache can know the signer.
         for algorithms in [all, WebPkiSupportedAlgorithms { all: &[], mapping: &[] }] {
             assert_eq!(keys.each_ref().map(|key| list.is_signed_by(key, &algorithms)), [false, true]);

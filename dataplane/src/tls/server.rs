@@ -224,8 +224,7 @@ impl ServerConfigs {
         };
         let config = parameters::builder(parameters, &credentials.hybrid_provider);
         let config = config.inspect_err(|error| {
-            // Translation cannot know that the processor lacks the instructions for X25519MLKEM768.
-            tracing::error!(%error, groups = ?parameters.groups, "a listener refuses all clients: this machine has none of its algorithms");
+            tracing::error!(%error, groups = ?parameters.groups, "a listener refuses all clients: its algorithms do not fit together");
         });
         let config = config.ok()?.with_client_cert_verifier(verifier);
         let mut config = config.with_cert_resolver(Arc::new(selector));

@@ -4,12 +4,12 @@ use std::fmt;
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
+use aws_lc_rs::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
+use aws_lc_rs::digest::{Context, Digest, SHA256};
+use aws_lc_rs::hkdf::{HKDF_SHA256, Salt};
+use aws_lc_rs::rand::{SecureRandom, SystemRandom};
 use postern_config::wire::RELEASE;
 use postern_config::{TicketKey, TicketKeys};
-use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
-use ring::digest::{Context, Digest, SHA256};
-use ring::hkdf::{HKDF_SHA256, Salt};
-use ring::rand::{SecureRandom, SystemRandom};
 use rustls::Error;
 use rustls::pki_types::UnixTime;
 use rustls::server::ProducesTickets;
@@ -21,10 +21,9 @@ const NAME_LEN: usize = 16;
 
 /// The keys that all replicas have. Handshakes read them here, so replacing them changes no TLS configuration.
 #[derive(Default)]
-pub(crate) struct SharedTicketKeys(ArcSwap<Vec<Key>>);
+pub(crate) struct SharedTicketKeys(ArcSwap<Vec<Arc<Key>>>);
 
 /// A [`TicketKey`], ready for use.
-#[derive(Clone)]
 struct Key {
     name: [u8; NAME_LEN],
     cipher: LessSafeKey,
@@ -47,7 +46,7 @@ impl SharedTicketKeys {
     pub(crate) fn replace(&self, keys: &TicketKeys) {
         let now = now();
         let live = keys.keys.iter().filter(|key| now < key.expires);
-        self.0.store(Arc::new(live.take(MAX_KEYS).filter_map(Key::new).collect()));
+        self.0.store(Arc::new(live.take(MAX_KEYS).filter_map(Key::new).map(Arc::new).collect()));
     }
 
     /// Drops the keys that have expired. They are not used anyway, but whoever reads the memory later must not find them.
@@ -122,7 +121,7 @@ impl Tickets {
             scope.update(&(part.len() as u64).to_be_bytes());
             scope.update(part.as_bytes());
         }
-        let own = rustls::crypto::ring::Ticketer::new()?;
+        let own = rustls::crypto::aws_lc_rs::Ticketer::new()?;
         Ok(Self { shared: Arc::clone(shared), scope: scope.finish(), own })
     }
 }
@@ -164,7 +163,7 @@ mod tests {
 
     fn shared(expires: u64) -> Arc<SharedTicketKeys> {
         let key = TicketKey { secret: SecretKey::new([1; 32]), since: 0, until: u64::MAX, expires };
-        Arc::new(SharedTicketKeys(ArcSwap::from_pointee(Vec::from_iter(Key::new(&key)))))
+        Arc::new(SharedTicketKeys(ArcSwap::from_pointee(Vec::from_iter(Key::new(&key).map(Arc::new)))))
     }
 
     #[test]

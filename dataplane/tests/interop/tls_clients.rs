@@ -13,7 +13,7 @@ use postern_dataplane_support::tls::key_and_chain;
 use postern_dataplane_support::{
     CertificateAuthority, ConfigBuilder, Http1, Origin, client, rule, serve, settings, within,
 };
-use rustls::crypto::ring;
+use rustls::crypto::aws_lc_rs;
 use rustls::{ClientConfig, SignatureScheme, SupportedProtocolVersion, version};
 
 /// A program or a library that opens TLS connections. curl uses OpenSSL, or what the system prefers.
@@ -81,7 +81,7 @@ impl Clients {
     }
 
     async fn rustls(&self, request: &Request<'_>) -> std::io::Result<String> {
-        let mut provider = ring::default_provider();
+        let mut provider = aws_lc_rs::default_provider();
         if let Some(key) = request.key {
             let schemes = provider.signature_verification_algorithms.mapping.iter().copied();
             let of_key = schemes.filter(|(scheme, _)| (key == Key::Ecdsa) == is_ecdsa(*scheme));

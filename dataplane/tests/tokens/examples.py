@@ -21,7 +21,7 @@ def of_cookbook(section, key, is_valid):
     return {"name": f"RFC 7520 {section}", "token": token, "key": key, "isValid": is_valid}
 
 
-# A.4 and 4.3 use ES512, which ring lacks. A.5 is not signed, and E has an unknown critical field.
+# A.4 and 4.3 use ES512, which jsonwebtoken lacks. A.5 is not signed, and E has an unknown critical field.
 EXAMPLES = [
     *(of_appendix(name, True) for name in ["A.1", "A.2", "A.3"]),
     *(of_appendix(name, False) for name in ["A.4", "A.5"]),

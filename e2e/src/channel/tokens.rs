@@ -53,7 +53,7 @@ pub fn expired(token: &str) -> Result<Option<[String; 2]>, Error> {
         return Ok(None);
     }
     let key = PrivateKeyDer::from_pem_file(key)?;
-    let key = rustls::crypto::ring::sign::any_supported_type(&key)?;
+    let key = rustls::crypto::aws_lc_rs::sign::any_supported_type(&key)?;
     let signer =
         key.choose_scheme(&[SignatureScheme::RSA_PKCS1_SHA256]).ok_or("the signing key is not an RSA key")?;
     let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH)?;

@@ -120,7 +120,7 @@ fn credentials() -> Result<(String, TlsAcceptor), Error> {
     let (authority, key) =
         (CertifiedIssuer::self_signed(params, KeyPair::generate()?)?, KeyPair::generate()?);
     let certificate = CertificateParams::new([HOST.to_owned()])?.signed_by(&key, &authority)?;
-    let config = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+    let config = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()))
         .with_safe_default_protocol_versions()?
         .with_no_client_auth()
         .with_single_cert(

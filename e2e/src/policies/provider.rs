@@ -132,7 +132,7 @@ impl Provider {
     pub async fn start(ip: IpAddr) -> Result<Self, Error> {
         let certified = rcgen::generate_simple_self_signed([ip.to_string()])?;
         let key = PrivateKeyDer::try_from(certified.signing_key.serialize_der())?;
-        let crypto = Arc::new(rustls::crypto::ring::default_provider());
+        let crypto = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let tls = ServerConfig::builder_with_provider(crypto).with_safe_default_protocol_versions()?;
         let tls = tls.with_no_client_auth().with_single_cert(vec![certified.cert.der().clone()], key)?;
         let (plain, encrypted) = (TcpListener::bind((ip, 0)).await?, TcpListener::bind((ip, 0)).await?);

@@ -200,14 +200,13 @@ mod tests {
     use std::net::Ipv4Addr;
     use std::sync::Arc;
 
-    use postern_dataplane::{AccessLogOutput, Binds, Channel, Plane, Settings, Subscriber, install_crypto};
+    use postern_dataplane::{AccessLogOutput, Binds, Channel, Plane, Settings, Subscriber};
     use postern_dataplane_support::reserved_address;
 
     use super::*;
 
     #[tokio::test]
     async fn data_plane_refuses_features_of_the_next_version_and_fails_closed() {
-        install_crypto();
         let ip = Ipv4Addr::LOCALHOST.into();
         let mut operator = NextOperator::start(ip).await.expect("an operator");
         let folder = std::env::temp_dir().join(format!("postern-skew-{}", std::process::id()));

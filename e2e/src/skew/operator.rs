@@ -50,7 +50,7 @@ impl NextOperator {
         let listener = TcpListener::bind((ip, 0)).await?;
         let certified = rcgen::generate_simple_self_signed([ip.to_string()])?;
         let key = PrivateKeyDer::try_from(certified.signing_key.serialize_der())?;
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let tls = ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;
         let mut tls = tls.with_no_client_auth().with_single_cert(vec![certified.cert.der().clone()], key)?;
         tls.alpn_protocols = vec![b"h2".to_vec()];

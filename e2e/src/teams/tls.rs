@@ -66,7 +66,7 @@ async fn connects(
 ) -> Result<bool, Error> {
     let mut roots = RootCertStore::empty();
     roots.add(root.clone())?;
-    let config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+    let config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()));
     let config =
         config.with_protocol_versions(&[version])?.with_root_certificates(roots).with_no_client_auth();
     let ip = team.pod_ips().await?.pop().ok_or("the Gateway has no pod")?;

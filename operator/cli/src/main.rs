@@ -16,7 +16,6 @@ use self::arguments::{Cli, Command};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    let _ = rustls::crypto::ring::default_provider().install_default();
     let command = match arguments::parse() {
         Ok(command) => command,
         Err(error) => return usage(&error),

@@ -4,12 +4,12 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
 
+use aws_lc_rs::digest::{Context, SHA256};
 use bytes::Bytes;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, header};
 use postern_config::AuthCache;
 use quick_cache::Weighter;
 use quick_cache::sync::Cache;
-use ring::digest::{Context, SHA256};
 
 use super::{FilteredRequest, grpc_service};
 use crate::codec::attributes::Attributes;

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use aws_lc_rs::digest::{SHA256, digest};
 use foldhash::HashMap;
 use http::{HeaderMap, Method};
 use postern_config::{ApiKeys, CredentialSource};
-use ring::digest::{SHA256, digest};
 
 use super::source::{Found, Source};
 use super::{Attempt, is_subject};

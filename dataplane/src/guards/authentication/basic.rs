@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use aws_lc_rs::digest::{Context, SHA256};
 use base64::Engine;
 use http::HeaderMap;
 use postern_config::BasicUsers;
 use postern_config::htpasswd::{Hash, MAX_USER_LENGTH};
-use ring::digest::{Context, SHA256};
 
 use super::hashes::{self, BASE64};
 use super::pool::Pool;

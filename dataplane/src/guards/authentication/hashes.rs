@@ -2,11 +2,11 @@
 
 use std::hint::black_box;
 
+use aws_lc_rs::digest::{Context, SHA1_FOR_LEGACY_USE_ONLY};
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
 use base64::{Engine, alphabet};
 use md5::{Digest, Md5};
 use postern_config::htpasswd::Hash;
-use ring::digest::{Context, SHA1_FOR_LEGACY_USE_ONLY};
 use sha_crypt::{Params, sha256_crypt, sha512_crypt};
 
 /// Base64 with or without padding.

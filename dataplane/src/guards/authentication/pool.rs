@@ -9,10 +9,10 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use aws_lc_rs::hmac;
+use aws_lc_rs::rand::SystemRandom;
 use postern_common::lock;
 use quick_cache::sync::Cache;
-use ring::hmac;
-use ring::rand::SystemRandom;
 use tokio::sync::watch;
 
 use crate::codec::fault::Fault;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use aws_lc_rs::digest::{SHA256, digest};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use postern_config::{ApiKeys, BasicUsers, CredentialSource, Secret, htpasswd};
-use ring::digest::{SHA256, digest};
 
 use super::*;
 

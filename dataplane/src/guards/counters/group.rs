@@ -7,8 +7,8 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::sync::atomic::{AtomicU32, AtomicU64};
 use std::time::{Duration, Instant};
 
+use aws_lc_rs::hmac;
 use postern_config::SecretKey;
-use ring::hmac;
 
 /// More replicas count as this many, so that the cost of a request fits into 64 bits.
 const LARGEST_COUNT: u32 = 1 << 13;

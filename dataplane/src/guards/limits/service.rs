@@ -6,8 +6,8 @@
 use std::fmt::Write as _;
 use std::time::Duration;
 
+use aws_lc_rs::digest::{SHA256, digest};
 use postern_config::{AppProtocol, BackendKey, KeyPart, LimitService, OnFailure, Quota, RequestAttribute};
-use ring::digest::{SHA256, digest};
 use tokio::sync::Semaphore;
 
 use self::messages::{

@@ -8,9 +8,9 @@
 
 use std::time::Duration;
 
+use aws_lc_rs::digest::{SHA256, digest};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use http::{HeaderValue, StatusCode};
-use ring::digest::{SHA256, digest};
 
 use super::cookies::{Cookies, ID_LEN};
 use super::pages::{self, with_query};

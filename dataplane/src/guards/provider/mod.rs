@@ -6,7 +6,6 @@
 mod arbiters;
 mod cache;
 mod client;
-mod crypto;
 mod direct;
 pub(crate) mod discovery;
 mod issuer;

@@ -64,7 +64,6 @@ impl Rules {
         algorithms: &[String],
         clock_skew: Duration,
     ) -> Result<Self, String> {
-        super::crypto::install();
         let algorithm =
             |name: &String| name.parse().map_err(|_| format!("the algorithm {name:?} is not supported"));
         Ok(Self {

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
+use aws_lc_rs::hmac::Tag;
 use quinn_proto::{ConnectionId, ConnectionIdGenerator, RandomConnectionIdGenerator};
-use ring::hmac::Tag;
 use tokio::sync::mpsc;
 
 use super::transport::MAX_DATAGRAM;

@@ -5,8 +5,8 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use aws_lc_rs::hmac::{self, HMAC_SHA256};
 use quinn_proto::{Endpoint, EndpointConfig, MtuDiscoveryConfig, ServerConfig, TransportConfig};
-use ring::hmac::{self, HMAC_SHA256};
 
 use super::routing::WorkerIds;
 use super::session::Sessions;

@@ -95,7 +95,7 @@ async fn ask_with(
     static COUNT: AtomicUsize = AtomicUsize::new(0);
     let (log, service) = (&*WARNINGS, format!("certified-{}", COUNT.fetch_add(1, Relaxed)));
     let settings = Settings { workers: 1, ..settings([80]) };
-    let key = rustls::crypto::ring::sign::any_supported_type(&key_and_chain(signer).0).expect("a key");
+    let key = rustls::crypto::aws_lc_rs::sign::any_supported_type(&key_and_chain(signer).0).expect("a key");
     let resolver = SingleCertAndKey::from(CertifiedKey::new(key_and_chain(certificate).1, key));
     let server = ServerConfig::builder_with_protocol_versions(&[version]).with_no_client_auth();
     let origin = TlsOrigin::start("web", Arc::new(server.with_cert_resolver(Arc::new(resolver)))).await;

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
+use aws_lc_rs::digest::{SHA256, digest};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use postern_config::htpasswd;
 use postern_dataplane_support::blocking::guards::{guarded, on_listener};
 use postern_dataplane_support::blocking::{Answer, Backend, Client, Gateway, config, rule};
-use ring::digest::{SHA256, digest};
 use rustls::version::TLS13;
 use serde_json::{Value, json};
 

@@ -89,11 +89,11 @@ impl Ca {
         Credential { chain: vec![self.version1(dates, &key.subject_public_key_info())], key }
     }
 
-    /// Issues a certificate for a key on the curve P-521, whose signatures the gateway cannot verify.
+    /// Issues a certificate for a key on the curve secp256k1, whose signatures the gateway cannot verify.
     pub fn issue_for_unsupported_key(&self) -> Credential {
         let algorithm =
-            der(0x30, &[b"\x06\x07\x2a\x86\x48\xce\x3d\x02\x01", b"\x06\x05\x2b\x81\x04\x00\x23"]);
-        let public_key = der(0x30, &[&algorithm, &der(0x03, &[&[0, 4], &[7; 132]])]);
+            der(0x30, &[b"\x06\x07\x2a\x86\x48\xce\x3d\x02\x01", b"\x06\x05\x2b\x81\x04\x00\x0a"]);
+        let public_key = der(0x30, &[&algorithm, &der(0x03, &[&[0, 4], &[7; 64]])]);
         Credential { chain: vec![self.version1(VALID, &public_key)], key: key() }
     }
 
@@ -166,7 +166,7 @@ impl Mutual {
         let key = PrivateKeyDer::Pkcs8(key.serialize_der().into());
         let key = CertifiedKey::new(
             chain.clone(),
-            rustls::crypto::ring::sign::any_supported_type(&key).expect("a key"),
+            rustls::crypto::aws_lc_rs::sign::any_supported_type(&key).expect("a key"),
         );
         Arc::new(config.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(key))))
     }

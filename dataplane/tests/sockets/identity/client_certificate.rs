@@ -41,7 +41,7 @@ fn verified_certificate_reaches_backend_mirror_services_and_log() {
     let (pem, _) = form_urlencoded::parse(source.certificate.as_bytes()).next().expect("text");
     assert_eq!(CertificateDer::from_pem_slice(pem.as_bytes()).expect("PEM"), ada.chain[0]);
     let line = &world.lines(1)[0];
-    let hash = ring::digest::digest(&ring::digest::SHA256, &ada.chain[0]);
+    let hash = aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, &ada.chain[0]);
     let hash: Vec<_> = hash.as_ref().iter().map(|byte| format!("{byte:02X}")).collect();
     let logged = ["subject", "issuer", "hash.sha256", "alternative_name"]
         .map(|key| line[format!("tls.client.{key}")].clone());

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use postern_config::{CipherSuite, ClientValidation, Protocol};
 use postern_dataplane_support::{Http3, await_metric, within};
 use rustls::ClientConfig;
-use rustls::crypto::ring::{cipher_suite, default_provider};
+use rustls::crypto::aws_lc_rs::{cipher_suite, default_provider};
 
 use super::{World, status, with_http3};
 

@@ -12,6 +12,7 @@ use postern_dataplane_support::{
     within,
 };
 use rustls::CipherSuite as Id;
+use rustls::crypto::aws_lc_rs::default_provider;
 use rustls::version::{TLS12, TLS13};
 use rustls::{ClientConfig, NamedGroup};
 
@@ -47,15 +48,11 @@ impl World {
         version: &'static rustls::SupportedProtocolVersion,
         group: NamedGroup,
     ) -> Arc<ClientConfig> {
-        let mut provider = provider();
+        let mut provider = default_provider();
         provider.kx_groups.retain(|it| it.name() == group);
         let config = ClientConfig::builder_with_provider(provider.into()).with_protocol_versions(&[version]);
         Arc::new(config.expect("a version").with_root_certificates(self.ca.roots()).with_no_client_auth())
     }
-}
-
-fn provider() -> rustls::crypto::CryptoProvider {
-    postern_common::with_post_quantum(rustls::crypto::ring::default_provider())
 }
 
 fn tls13() -> TlsParameters {
@@ -157,7 +154,7 @@ async fn post_quantum_key_exchange_is_used_until_a_listener_lists_only_other_gro
     let (plane, applied) = serve(settings([443]), with(TlsParameters::default())).await;
     let address = applied.open[&443.into()];
     let browser =
-        ClientConfig::builder_with_provider(provider().into()).with_safe_default_protocol_versions();
+        ClientConfig::builder_with_provider(default_provider().into()).with_safe_default_protocol_versions();
     let browser =
         Arc::new(browser.expect("versions").with_root_certificates(world.ca.roots()).with_no_client_auth());
     let negotiated = async || {
@@ -167,7 +164,6 @@ async fn post_quantum_key_exchange_is_used_until_a_listener_lists_only_other_gro
     };
     let (group, mut open) = negotiated().await;
     assert_eq!((group, status(&mut open).await), (Some(NamedGroup::X25519MLKEM768), 200));
-    // Neither side's X25519 is ring's above, so this checks it against another implementation.
     for version in [&TLS12, &TLS13] {
         let answer = ask_once(address, &world.ca.client_of(&[version], &[]), "a.test", "/").await;
         assert_eq!(answer.ok(), Some((200, false)), "{version:?}");

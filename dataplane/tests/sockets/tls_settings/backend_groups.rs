@@ -18,10 +18,8 @@ fn offering(groups: &[KeyExchangeGroup]) -> BackendTls {
 
 /// Returns an origin that also has X25519MLKEM768.
 async fn modern_origin(ca: &CertificateAuthority) -> TlsOrigin {
-    let provider = postern_common::with_post_quantum(rustls::crypto::ring::default_provider());
-    let config = ServerConfig::builder_with_provider(provider.into()).with_safe_default_protocol_versions();
     let (key, chain) = key_and_chain(&ca.certificate(&["a.test"]));
-    let config = config.expect("versions").with_no_client_auth().with_single_cert(chain, key);
+    let config = ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key);
     let mut config = config.expect("a certificate");
     config.alpn_protocols = BOTH.iter().map(|name| name.as_bytes().into()).collect();
     TlsOrigin::start("web", Arc::new(config)).await

@@ -6,7 +6,7 @@ use postern_dataplane::{Challenges, Settings};
 use postern_dataplane_support::client::tls;
 use postern_dataplane_support::tls::key_and_chain;
 use postern_dataplane_support::{CertificateAuthority, ConfigBuilder, serve, settings, within};
-use rustls::crypto::ring::sign::any_supported_type;
+use rustls::crypto::aws_lc_rs::sign::any_supported_type;
 use rustls::sign::CertifiedKey;
 use tokio::io::AsyncReadExt;
 

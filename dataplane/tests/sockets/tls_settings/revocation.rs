@@ -99,7 +99,7 @@ impl World {
 /// Returns what presents a chain and signs with a key, whether or not they belong together.
 pub(super) fn presenting(credential: &Credential) -> SingleCertAndKey {
     let key = credential.key.serialize_der().try_into().expect("a key");
-    let key = rustls::crypto::ring::sign::any_supported_type(&key).expect("a key");
+    let key = rustls::crypto::aws_lc_rs::sign::any_supported_type(&key).expect("a key");
     CertifiedKey::new(credential.chain.clone(), key).into()
 }
 

@@ -3,12 +3,12 @@
 use std::fmt::Write;
 use std::sync::Arc;
 
+use aws_lc_rs::digest::{SHA256, digest};
 use postern_config::{AppProtocol, BackendTls, LeafCheck};
 use postern_dataplane_support::builder::rule_to;
 use postern_dataplane_support::tls_origin::{TlsOrigin, leaf, mutual_server, server};
 use postern_dataplane_support::{CertificateAuthority, ConfigBuilder, Origin, apply};
 use rcgen::{BasicConstraints, IsCa, date_time_ymd};
-use ring::digest::{SHA256, digest};
 use rustls::{ServerConfig, SupportedProtocolVersion};
 
 use super::revocation::presenting;
@@ -32,7 +32,6 @@ fn pinned(certificates: &[&[u8]]) -> BackendTls {
 }
 
 async fn origin(credential: &Credential, version: &'static SupportedProtocolVersion) -> TlsOrigin {
-    postern_dataplane::install_crypto();
     let config = ServerConfig::builder_with_protocol_versions(&[version]).with_no_client_auth();
     TlsOrigin::start("web", Arc::new(config.with_cert_resolver(Arc::new(presenting(credential))))).await
 }

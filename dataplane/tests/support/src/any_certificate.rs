@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::{CryptoProvider, ring, verify_tls12_signature, verify_tls13_signature};
+use rustls::crypto::{CryptoProvider, aws_lc_rs, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{ClientConfig, DigitallySignedStruct, SignatureScheme};
 
 /// Returns a client configuration that accepts any certificate and offers these ALPN protocols.
 pub fn client(protocols: &[&str]) -> Arc<ClientConfig> {
-    let verifier = Arc::new(AcceptAnyCertificate(Arc::new(ring::default_provider())));
+    let verifier = Arc::new(AcceptAnyCertificate(Arc::new(aws_lc_rs::default_provider())));
     let config = ClientConfig::builder().dangerous().with_custom_certificate_verifier(verifier);
     let mut config = config.with_no_client_auth();
     config.alpn_protocols = protocols.iter().map(|protocol| protocol.as_bytes().to_vec()).collect();

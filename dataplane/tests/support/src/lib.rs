@@ -79,7 +79,6 @@ pub fn report(line: impl Display) {
 
 /// Returns settings for tests: two workers, and a free local port for each of the listener ports.
 pub fn settings(ports: impl IntoIterator<Item = impl Into<Port>>) -> Settings {
-    postern_dataplane::install_crypto();
     let free = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
     let overrides = ports.into_iter().map(|port| (port.into(), free)).collect();
     Settings { workers: 2, binds: Binds { overrides, ..Binds::default() }, ..Settings::default() }

@@ -109,9 +109,8 @@ impl CertificateAuthority {
         protocols: &[&str],
         certificate: Option<&Certificate>,
     ) -> Arc<ClientConfig> {
-        postern_dataplane::install_crypto();
-        let config =
-            ClientConfig::builder_with_protocol_versions(versions).with_root_certificates(self.roots());
+        let config = ClientConfig::builder_with_provider(classical()).with_protocol_versions(versions);
+        let config = config.expect("a version").with_root_certificates(self.roots());
         let mut config = match certificate.map(key_and_chain) {
             Some((key, chain)) => config.with_client_auth_cert(chain, key).expect("a certificate"),
             None => config.with_no_client_auth(),
@@ -119,6 +118,11 @@ impl CertificateAuthority {
         config.alpn_protocols = protocols.iter().map(|name| name.as_bytes().to_vec()).collect();
         Arc::new(config)
     }
+}
+
+/// Returns the crypto provider of a peer without the post-quantum key exchange.
+pub(crate) fn classical() -> Arc<rustls::crypto::CryptoProvider> {
+    Arc::new(postern_common::without_post_quantum(rustls::crypto::aws_lc_rs::default_provider()))
 }
 
 fn params(names: &[&str]) -> CertificateParams {

@@ -106,13 +106,14 @@ fn configure(
     protocols: &[&str],
     clients: Option<&CertificateAuthority>,
 ) -> Arc<ServerConfig> {
-    postern_dataplane::install_crypto();
     let (key, chain) = key_and_chain(certificate);
     let verifier = match clients {
         Some(clients) => WebPkiClientVerifier::builder(clients.roots()).build().expect("a verifier"),
         None => WebPkiClientVerifier::no_client_auth(),
     };
-    let config = ServerConfig::builder().with_client_cert_verifier(verifier).with_single_cert(chain, key);
+    let config =
+        ServerConfig::builder_with_provider(crate::tls::classical()).with_safe_default_protocol_versions();
+    let config = config.expect("versions").with_client_cert_verifier(verifier).with_single_cert(chain, key);
     let mut config = config.expect("a certificate with its key");
     config.alpn_protocols = protocols.iter().map(|name| name.as_bytes().to_vec()).collect();
     Arc::new(config)

@@ -1,8 +1,8 @@
 //! Signs JSON Web Tokens.
 
+use aws_lc_rs::hmac;
+use aws_lc_rs::signature::{Ed25519KeyPair, KeyPair};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
-use ring::hmac;
-use ring::signature::{Ed25519KeyPair, KeyPair};
 use serde_json::{Value, json};
 
 /// An Ed25519 key, whose number is its seed and its `kid`.

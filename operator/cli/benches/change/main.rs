@@ -58,7 +58,6 @@ struct Options {
 
 fn main() -> Result<(), Box<dyn Error>> {
     let options = Options::parse();
-    postern_dataplane::install_crypto();
     let runtime = || tokio::runtime::Builder::new_current_thread().enable_all().build();
     let (mut out, mut worlds) = (std::io::stdout(), worlds()?);
     match options.worlds.as_slice() {

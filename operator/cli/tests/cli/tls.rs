@@ -5,7 +5,7 @@ use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
 
 use postern_dataplane_support::any_certificate::AcceptAnyCertificate;
-use rustls::crypto::ring;
+use rustls::crypto::aws_lc_rs;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned};
 
@@ -38,9 +38,9 @@ pub fn connect(
     host: &str,
     trusted: Option<&CertificateDer<'static>>,
 ) -> io::Result<StreamOwned<ClientConnection, TcpStream>> {
-    let provider = Arc::new(ring::default_provider());
+    let provider = Arc::new(aws_lc_rs::default_provider());
     let builder = ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();
-    let builder = builder.expect("ring has the default versions");
+    let builder = builder.expect("the default versions");
     let config = match trusted {
         Some(certificate) => {
             let mut roots = RootCertStore::empty();

@@ -1,5 +1,6 @@
 //! Tests of `postern` that need other programs, such as curl, git and nginx. They run only when named: `cargo t --test external`.
 
+mod certificates;
 mod deployers;
 mod examples;
 mod ingress_nginx;

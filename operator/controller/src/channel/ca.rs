@@ -134,7 +134,7 @@ impl Authority {
         let invalid = |error: &dyn fmt::Display| AuthorityError::Load(error.to_string());
         let chain = CertificateDer::from_pem_slice(self.leaf.certificate.as_bytes());
         let key = PrivateKeyDer::from_pem_slice(self.leaf.key.as_bytes());
-        let provider = Arc::new(postern_common::with_post_quantum(rustls::crypto::ring::default_provider()));
+        let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let config = ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
         let config = config.map_err(|error| invalid(&error))?.with_no_client_auth();
         let chain = vec![chain.map_err(|error| invalid(&error))?];

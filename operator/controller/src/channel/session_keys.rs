@@ -6,8 +6,8 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
+use aws_lc_rs::hkdf::{HKDF_SHA256, Prk, Salt};
 use postern_config::{Config, DomainLogin, ObjectKey, SecretKey, SessionKey, lingering};
-use ring::hkdf::{HKDF_SHA256, Prk, Salt};
 
 /// The secrets from which each Gateway's keys are derived.
 #[derive(Clone, Debug)]

@@ -5,10 +5,10 @@
 use std::fmt;
 use std::time::{Duration, SystemTime};
 
+use aws_lc_rs::error::Unspecified;
+use aws_lc_rs::hkdf::{HKDF_SHA256, Salt};
+use aws_lc_rs::rand::SystemRandom;
 use postern_config::{ObjectKey, TicketKey, TicketKeys};
-use ring::error::Unspecified;
-use ring::hkdf::{HKDF_SHA256, Salt};
-use ring::rand::SystemRandom;
 use serde::{Deserialize, Serialize};
 
 use super::ca::seconds;
@@ -83,7 +83,7 @@ impl fmt::Debug for TicketSeeds {
 
 impl Seed {
     fn new(since: u64) -> Result<Self, Unspecified> {
-        Ok(Self { secret: ring::rand::generate(&SystemRandom::new())?.expose(), since })
+        Ok(Self { secret: aws_lc_rs::rand::generate(&SystemRandom::new())?.expose(), since })
     }
 
     /// Returns the time that lies `periods` periods after the seed's start.

@@ -128,8 +128,6 @@ mod tests {
     }
 
     fn config(server: &str, proxy: &str) -> Config {
-        // Install the crypto provider, as `main` does.
-        let _ = rustls::crypto::ring::default_provider().install_default();
         let authority = rcgen::generate_simple_self_signed(["api.test".to_owned()]).expect("a certificate");
         let mut config = Config::new(format!("http://{server}").parse().expect("a URL"));
         config.root_cert = Some(vec![authority.cert.der().to_vec()]);

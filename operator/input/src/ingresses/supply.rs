@@ -20,7 +20,7 @@ pub(super) const CLASS: &str = "postern";
 
 /// A certificate and its key, which stay the same while `serve` reloads.
 static SELF_SIGNED: LazyLock<[String; 2]> = LazyLock::new(|| {
-    let pair = postern_common::new_key_pair().expect("ring has P-256");
+    let pair = postern_common::new_key_pair().expect("P-256 is supported");
     let parameters = rcgen::CertificateParams::new(["localhost".to_owned()]).expect("the name is valid");
     let certificate = parameters.self_signed(&pair).expect("the key can sign");
     [certificate.pem(), pair.serialize_pem()].map(|pem| STANDARD.encode(pem))

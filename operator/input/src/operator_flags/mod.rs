@@ -19,7 +19,7 @@ The Helm chart runs this command and sets these options from its values. You do 
 the log level, which is info by default.
 
 Examples:
-  postern operator --image registry.example.com/postern:0.3.0 --service-type NodePort";
+  postern operator --image registry.example.com/postern:0.4.0 --service-type NodePort";
 
 /// Run the operator, which deploys a data plane for each Gateway of a cluster and configures it
 #[derive(Args, Clone, Debug)]

@@ -296,7 +296,8 @@ fn proof(host: &str, digest: &[u8]) -> Result<CertifiedKey, OrderError> {
         (postern_common::new_key_pair()?, CertificateParams::new([host.to_owned()])?);
     parameters.custom_extensions = vec![CustomExtension::new_acme_identifier(digest)];
     let certificate = parameters.self_signed(&pair)?;
-    let key = rustls::crypto::ring::sign::any_ecdsa_type(&PrivateKeyDer::Pkcs8(pair.serialize_der().into()))?;
+    let key =
+        rustls::crypto::aws_lc_rs::sign::any_ecdsa_type(&PrivateKeyDer::Pkcs8(pair.serialize_der().into()))?;
     Ok(CertifiedKey::new(vec![certificate.der().clone()], key))
 }
 

@@ -46,7 +46,6 @@ struct Report {
 
 #[expect(clippy::print_stdout, reason = "the counts show what the test has covered")]
 fn try_mistakes(share: usize) {
-    let _ = rustls::crypto::ring::default_provider().install_default();
     let seed = std::env::var("MISTAKES_SEED").map_or(1, |text| text.parse().expect("a number"));
     let only = std::env::var("MISTAKES_SAMPLE").ok();
     let kind = std::env::var("MISTAKES_KIND").unwrap_or_default();

@@ -3,10 +3,12 @@
 use std::sync::Arc;
 
 use postern_api::types::{AuthorityReference, ClusterTrustBundle, ConfigMap, Secret};
+use postern_common::{SUPPORTED_KEYS, unsupported_key};
 use postern_config::{Authority, AuthorityKey, ObjectKey};
 use rustls::RootCertStore;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
+use x509_parser::prelude::{FromDer, X509Certificate};
 
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
@@ -37,8 +39,32 @@ pub(crate) struct Authorities {
     lists: Vec<Result<Found, String>>,
 }
 
-/// A CA, and the revocation lists that are stored with it, if any.
-type Followed = (Found, Option<Result<Found, String>>);
+/// The CA certificates of one object.
+#[derive(Debug)]
+pub(crate) struct Bundle {
+    pub(crate) authority: Arc<Authority>,
+    /// Why no certificate can verify anything, as a phrase that follows the object's name.
+    useless: Option<String>,
+}
+
+impl Bundle {
+    /// A useless bundle shows in the status but stays in use, since its listener may also let clients in without a certificate.
+    fn resolved(
+        &self,
+        name: AuthorityKey,
+        object: &str,
+        lists: Option<Result<Found, String>>,
+    ) -> Authorities {
+        Authorities {
+            found: vec![(name, self.authority.clone())],
+            refusal: self
+                .useless
+                .as_ref()
+                .map(|why| Reason::InvalidCACertificateRef.because(format!("{object} {why}"))),
+            lists: Vec::from_iter(lists),
+        }
+    }
+}
 
 impl Authorities {
     /// Returns the names of the usable CAs.
@@ -83,9 +109,10 @@ pub(crate) fn resolve(
     let mut refusals: Vec<Refusal> = Vec::new();
     for reference in references {
         match follow(inputs, from, reference, other_kind) {
-            Ok((found, lists)) => {
-                authorities.found.push(found);
+            Ok(Authorities { found, refusal, lists }) => {
+                authorities.found.extend(found);
                 authorities.lists.extend(lists);
+                refusals.extend(refusal);
             }
             Err(refusal) => refusals.push(refusal),
         }
@@ -121,17 +148,13 @@ pub(crate) fn of_secret(
     });
     let about = |problem: &str| format!("Secret `{key}` {problem}");
     let problem = match parsed.as_deref() {
-        Some(Ok((authority, has_lists, lists))) => {
+        Some(Ok((bundle, has_lists, lists))) => {
             let name = key_of_secret(key);
             let lists = (*has_lists || needs_lists).then(|| match lists {
                 Ok(lists) => Ok((format!("{name}/{REVOCATION_ENTRY}"), lists.clone())),
                 Err(problem) => Err(about(problem)),
             });
-            return Authorities {
-                found: vec![(name, authority.clone())],
-                refusal: None,
-                lists: Vec::from_iter(lists),
-            };
+            return bundle.resolved(name, &format!("Secret `{key}`"), lists);
         }
         Some(Err(problem)) => about(problem),
         None => about(&inputs.why_no_secret(key)),
@@ -144,17 +167,14 @@ fn follow(
     from: Referrer<'_>,
     reference: &AuthorityReference,
     other_kind: Reason,
-) -> Result<Followed, Refusal> {
+) -> Result<Authorities, Refusal> {
     let AuthorityReference { group, kind, name, namespace } = reference;
     if Kind::ClusterTrustBundle.is_named(group, kind) {
-        return Ok((trust_bundle(inputs, reference, other_kind)?, None));
+        return trust_bundle(inputs, reference, other_kind);
     }
     let key = ObjectKey::new(namespace.as_deref().unwrap_or(from.namespace), name.as_str());
     if Kind::Secret.is_named(group, kind) && from.kind == Kind::BackendTlsPolicy {
-        let Authorities { mut found, refusal, .. } = of_secret(inputs, from, &key, false);
-        if let Some(result) = refusal.map(Err).or_else(|| Some(Ok((found.pop()?, None)))) {
-            return result;
-        }
+        return Ok(Authorities { lists: Vec::new(), ..of_secret(inputs, from, &key, false) });
     }
     if !Kind::ConfigMap.is_named(group, kind) {
         let group = if group.is_empty() { String::new() } else { format!(" of group `{group}`") };
@@ -170,13 +190,13 @@ fn follow(
         authority.map(|authority| (authority, entry(REVOCATION_ENTRY).map(revocation::parse)))
     });
     let problem = match parsed.as_deref() {
-        Some(Ok((authority, lists))) => {
+        Some(Ok((bundle, lists))) => {
             let name = format!("{}/{key}", Kind::ConfigMap);
             let lists = lists.as_ref().map(|lists| match lists {
                 Ok(lists) => Ok((format!("{name}/{REVOCATION_ENTRY}"), lists.clone())),
                 Err(problem) => Err(format!("ConfigMap `{key}` {problem}")),
             });
-            return Ok(((name, authority.clone()), lists));
+            return Ok(bundle.resolved(name, &format!("ConfigMap `{key}`"), lists));
         }
         Some(Err(problem)) => problem,
         None => &inputs.why_missing::<ConfigMap>(&key, "does not exist: create it"),
@@ -190,7 +210,7 @@ fn trust_bundle(
     inputs: &Inputs<'_>,
     AuthorityReference { name, namespace, .. }: &AuthorityReference,
     other_kind: Reason,
-) -> Result<Found, Refusal> {
+) -> Result<Authorities, Refusal> {
     const KIND: Kind = Kind::ClusterTrustBundle;
     let absence = inputs.absent_kinds.get(&KIND);
     if absence == Some(&Absence::NotInstalled) {
@@ -208,7 +228,9 @@ fn trust_bundle(
         parse(&bundle.spec.trust_bundle, "spec.trustBundle", MAX_TRUST_BUNDLE)
     });
     match (parsed.as_deref(), absence) {
-        (Some(Ok(authority)), _) => Ok((format!("{KIND}/{name}"), authority.clone())),
+        (Some(Ok(bundle)), _) => {
+            Ok(bundle.resolved(format!("{KIND}/{name}"), &format!("{KIND} `{name}`"), None))
+        }
         (Some(Err(problem)), _) => refuse(problem),
         (None, Some(absence)) => refuse(absence.why()),
         (None, None) => refuse(&inputs.why_missing::<ClusterTrustBundle>(&key, "does not exist: create it")),
@@ -216,7 +238,7 @@ fn trust_bundle(
 }
 
 /// Parses CA certificates. Fails with what is wrong with the object that holds them in `field`.
-pub(crate) fn parse(pem: &str, field: &str, max: usize) -> Result<Arc<Authority>, String> {
+pub(crate) fn parse(pem: &str, field: &str, max: usize) -> Result<Bundle, String> {
     if pem.len() > max {
         return Err(format!(
             "holds more than {} KiB in {field}: remove the entries that are not needed",
@@ -233,9 +255,24 @@ pub(crate) fn parse(pem: &str, field: &str, max: usize) -> Result<Arc<Authority>
             error => format!("holds malformed PEM in {field}: {error}"),
         })?;
     let authority = Authority { certificates: to_pem(&certificates), ..Authority::default() };
+    let useless = why_useless(&certificates, field);
     let (usable, _) = RootCertStore::empty().add_parsable_certificates(certificates);
     if usable == 0 {
         return Err(format!("has no certificate in {field}: add the CA certificate in PEM format"));
     }
-    Ok(Arc::new(authority))
+    Ok(Bundle { authority: Arc::new(authority), useless })
+}
+
+/// Returns a phrase about the first certificate if no key of any is supported. Bundles may have such roots beside usable ones.
+fn why_useless(certificates: &[CertificateDer<'_>], field: &str) -> Option<String> {
+    let mut problems = certificates.iter().map(|der| {
+        let (_, x509) = X509Certificate::from_der(der).ok()?;
+        let key = unsupported_key(x509.public_key())?;
+        let name = x509.subject().to_string();
+        Some(format!(
+            "can verify nothing, because {name:?} in {field} has {key}: use a CA with {SUPPORTED_KEYS}"
+        ))
+    });
+    let first = problems.next()??;
+    problems.all(|it| it.is_some()).then_some(first)
 }

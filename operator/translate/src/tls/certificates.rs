@@ -7,12 +7,12 @@ use base64::engine::general_purpose::STANDARD;
 use jiff::Timestamp;
 use postern_api::types::{GatewaySpec, ListenerTls, Secret, SecretObjectReference};
 use postern_config::{Certificate, CertificateKey, Hostname, ObjectKey, PrivateKey, SELF_SIGNED};
-use rustls::crypto::ring::sign::any_supported_type;
+use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use x509_parser::prelude::{FromDer, GeneralName, X509Certificate};
 
 use super::authorities::{AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY};
+use super::keys;
 use super::revocation::{MAX_REVOCATION_ENTRY, REVOCATION_ENTRY};
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
@@ -183,30 +183,17 @@ fn parse(secret: &Secret) -> Result<Pair, String> {
         Some(other) => return Err(format!("is of type `{other}`: use kubernetes.io/tls")),
     }
     let (chain, key) = (entry(secret, "tls.crt")?, entry(secret, "tls.key")?);
-    let certificates: Vec<CertificateDer<'static>> = CertificateDer::pem_slice_iter(chain.as_bytes())
+    let mut certificates: Vec<CertificateDer<'static>> = CertificateDer::pem_slice_iter(chain.as_bytes())
         .collect::<Result<_, _>>()
         .map_err(|e| format!("holds no PEM certificates in tls.crt: {e}"))?;
-    let Some(leaf) = certificates.first().cloned() else {
+    if certificates.is_empty() {
         return Err("holds no PEM certificate in tls.crt".into());
-    };
-    let chain = to_pem(&certificates);
-    let parsed_key = PrivateKeyDer::from_pem_slice(key.as_bytes())
-        .map_err(|_| "holds no PEM private key in tls.key".to_owned())?;
-    let signing = any_supported_type(&parsed_key).map_err(|_| {
-        "holds an unsupported type of private key: use RSA of 2048 bits or more, ECDSA or Ed25519".to_owned()
-    })?;
-    // The keys are compared here because rustls refuses X.509 version 1 certificates. Clients decide whether to accept those.
-    let (_, x509) = X509Certificate::from_der(&leaf)
-        .map_err(|_| "holds no usable certificate in tls.crt: it is malformed".to_owned())?;
-    if signing.public_key().is_some_and(|public| public.as_ref() != x509.public_key().raw) {
-        return Err(
-            "holds a private key that does not match the certificate: put the key for tls.crt into tls.key"
-                .into(),
-        );
     }
+    let is_rsa = keys::arrange(&mut certificates, &key)?;
+    let chain = to_pem(&certificates);
+    let (_, x509) = X509Certificate::from_der(&certificates[0]).map_err(|error| error.to_string())?;
     // An expiry beyond the range of `Timestamp` counts as never.
     let until = Timestamp::from_second(x509.validity().not_after.timestamp()).unwrap_or(Timestamp::MAX);
-    let is_rsa = signing.algorithm() == rustls::SignatureAlgorithm::RSA;
     let alternatives = x509.subject_alternative_name().ok().flatten();
     let mut all =
         alternatives.iter().flat_map(|names| &names.value.general_names).filter_map(|name| match name {

@@ -2,6 +2,7 @@
 
 pub(crate) mod authorities;
 pub(crate) mod certificates;
+mod keys;
 pub(crate) mod names;
 pub(crate) mod options;
 pub(crate) mod revocation;

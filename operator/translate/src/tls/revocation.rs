@@ -52,7 +52,8 @@ fn check(der: &CertificateRevocationListDer<'static>) -> Result<(), &'static str
     // rustls parses lists only for a verifier, which needs a CA. This one never verifies anything.
     let empty = || Vec::<u8>::new().into();
     let anchor = TrustAnchor { subject: empty(), subject_public_key_info: empty(), name_constraints: None };
-    let (roots, provider) = (RootCertStore { roots: vec![anchor] }, rustls::crypto::ring::default_provider());
+    let (roots, provider) =
+        (RootCertStore { roots: vec![anchor] }, rustls::crypto::aws_lc_rs::default_provider());
     let builder = WebPkiClientVerifier::builder_with_provider(roots.into(), provider.into());
     builder.with_crls([der.clone()]).build().map(drop).map_err(|error| match error {
         VerifierBuilderError::InvalidCrl(

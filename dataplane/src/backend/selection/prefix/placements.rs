@@ -6,11 +6,11 @@ use std::hash::{BuildHasher as _, RandomState};
 use std::sync::Mutex;
 use std::time::Instant;
 
+use aws_lc_rs::hmac;
 use foldhash::HashMap;
 use postern_common::lock;
 use postern_config::SecretKey;
 use postern_config::wire::Placement;
-use ring::hmac;
 use tokio::sync::Notify;
 
 use super::index::{Index, holder};

@@ -203,7 +203,6 @@ fn provider_on_loopback_gets_no_connection_where_that_is_not_allowed() {
 
 #[test]
 fn provider_over_tls_needs_a_trusted_certificate_for_its_name_and_no_cleartext_endpoint() {
-    postern_dataplane::install_crypto();
     let (mock, authority) = (Mock::start(), CertificateAuthority::new());
     let (key, chain) = key_and_chain(&authority.certificate(&["localhost"]));
     let config = rustls::ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key);

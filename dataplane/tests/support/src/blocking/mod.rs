@@ -47,7 +47,6 @@ impl Gateway {
 
     /// Serves a configuration with changed settings.
     pub fn with(change: impl FnOnce(&mut Settings), config: Value) -> Self {
-        postern_dataplane::install_crypto();
         let free: SocketAddr = ([127, 0, 0, 1], 0).into();
         let overrides = [80, 443, 8080, 8443].map(|port: u16| (port.into(), free)).into();
         let binds = Binds { overrides, ..Binds::default() };

@@ -133,8 +133,8 @@ pub struct DataPlaneParameters {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1024, max = 1_048_576))]
     pub max_head_bytes: Option<i32>,
-    /// Limits the memory for request bodies that are buffered. Half of each amount is for authorization filters, a quarter for
-    /// retries, and a quarter for mirrors. Each amount is from `1Ki` to `1Ti`.
+    /// Limits the memory for request bodies that are buffered. Half of each amount is for authorization filters and model servers,
+    /// a quarter for retries, and a quarter for mirrors. Each amount is from `1Ki` to `1Ti`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub buffered_bodies: Option<BufferedBodiesParameters>,
     /// The memory of a pod for compressing responses, from `1Ki` to `1Ti`. Default: `128Mi`, or an eighth of the pod's memory

@@ -66,8 +66,8 @@ impl Parameters {
 
 /// Settings for the data planes of Gateways. Every field is optional. A field that is not set takes its value from the parameters
 /// of the GatewayClass, or else has its default. Lists, `backendRef`, `samplingRate` and `clientAddress` are replaced as a whole.
-/// Everything else is merged field by field. `postern serve` applies only `dataPlane`, `backends`, `telemetry`, `listenerSets`,
-/// `tls` and `locked`, because it runs no pods and no Service.
+/// Everything else is merged field by field. `postern serve` applies `dataPlane`, `backends`, `telemetry`, `listenerSets`, `tls`
+/// and `locked`, and of the other fields only those that restrict its addresses, its clients and its CPU.
 #[derive(Clone, CustomResource, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[kube(
     group = "postern.dev",

@@ -21,8 +21,8 @@ use crate::views::undecided;
 const HELP: &str = "\
 No request is sent. A request is the same if it would go to the logged backend, or get the logged response from the gateway \
 itself. With --against, its new rule also has to treat it as the old one did. It is undecided if that depends on something that \
-was not logged. The logs of ingress-nginx, nginx, Envoy Gateway, Traefik and Postern are detected. The exit code is 1 if a request \
-is different. Otherwise it is 3 if most lines could not be decided, or if a log was read only in part.
+was not logged. The logs of ingress-nginx, nginx, Envoy, Envoy Gateway, Istio, Traefik and Postern are detected. The exit code is \
+1 if a request is different. Otherwise it is 3 if most lines could not be decided, or if a log was read only in part.
 
 Examples:
   postern replay access.log -f manifests/

@@ -3,9 +3,9 @@
 use std::net::SocketAddr;
 use std::sync::mpsc::{Receiver, channel};
 
+use aws_lc_rs::{digest, hmac};
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD, Engine as _};
 use postern_dataplane_support::blocking::{Backend, h2c};
-use ring::{digest, hmac};
 use serde_json::{Value, json};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::runtime::Runtime;

@@ -15,7 +15,7 @@ mod traffic;
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 
-use ring::digest::{SHA256, digest};
+use aws_lc_rs::digest::{SHA256, digest};
 
 use self::edits::{Edit, Mutant};
 use self::plans::{Original, Plans};

@@ -5,6 +5,7 @@ use std::fs;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use aws_lc_rs::digest::{SHA256, digest};
 use postern_dataplane_support::blocking::Client;
 use postern_dataplane_support::origin::Origin;
 use postern_dataplane_support::tls_origin::TlsOrigin;
@@ -14,7 +15,6 @@ use postern_support::pages::recipe_of;
 use postern_support::run::{TIMEOUT, postern};
 use postern_support::server::Server;
 use postern_support::transcript::{finish, run};
-use ring::digest::{SHA256, digest};
 use rustls::ServerConfig;
 use rustls::pki_types::PrivateKeyDer;
 use serde_json::json;
@@ -157,8 +157,9 @@ fn keep_a_user_on_one_pod() {
 #[test]
 fn reach_a_backend_with_a_self_signed_certificate() {
     let pair = rcgen::generate_simple_self_signed(["anything.test".to_owned()]).expect("a certificate");
-    let config = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
-    let config = config.with_safe_default_protocol_versions().expect("ring has them").with_no_client_auth();
+    let config = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()));
+    let config =
+        config.with_safe_default_protocol_versions().expect("the default versions").with_no_client_auth();
     let key = PrivateKeyDer::Pkcs8(pair.signing_key.serialize_der().into());
     let config = config.with_single_cert(vec![pair.cert.der().clone()], key).expect("a pair");
     let runtime = Runtime::new().expect("a runtime");

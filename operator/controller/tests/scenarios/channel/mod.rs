@@ -23,7 +23,7 @@ use postern_config::{
 };
 use postern_controller::Acknowledged;
 use postern_controller::channel::IDLE_TIMEOUT;
-use postern_dataplane::{Binds, Plane, Settings, Subscriber, install_crypto};
+use postern_dataplane::{Binds, Plane, Settings, Subscriber};
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 use tonic::Code;
@@ -358,7 +358,6 @@ async fn a_udp_port_that_cannot_be_opened_fails_no_listener_of_tcp() {
 }
 
 fn plane(port: u16) -> std::sync::Arc<Plane> {
-    install_crypto();
     let binds = Binds { overrides: [(80.into(), ([127, 0, 0, 1], port).into())].into(), ..Binds::default() };
     Plane::start(Settings { workers: 1, binds, ..Settings::default() }).expect("threads").into()
 }

@@ -283,7 +283,7 @@ impl World {
         let mut roots = RootCertStore::empty();
         let ca = CertificateDer::from_pem_file(self.folder.join("ca.crt")).expect("a certificate");
         roots.add(ca).expect("a CA");
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
         let mut config = config.expect("versions").with_root_certificates(roots).with_no_client_auth();
         config.alpn_protocols = vec![b"h2".to_vec()];

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use aws_lc_rs::digest::{SHA256, digest};
 use postern_config::{
     BackendChoice, Body, Compression, ComputedHeader, DefaultRetry, DefaultTimeouts, ErrorAction,
     ErrorResponse, ErrorSource, HeaderModifier, ModelRouting, ResponseCache, Timeouts, TrafficField,
     TrafficPolicy,
 };
-use ring::digest::{SHA256, digest};
 use serde_json::{Value, json};
 
 use super::value::{Described, duration, sentence, size, statuses};

@@ -64,7 +64,7 @@ fn trusted(draft: &mut Draft<'_, '_>, field: &str, wanted: &EntryReference) -> O
         None => Err(draft.inputs.why_missing::<ConfigMap>(&name, "does not exist: create it")),
     };
     let refusal = |why| Reason::ReferenceUnresolved.because(format!("`{field}`: ConfigMap `{name}` {why}"));
-    parsed.map(|it| it.certificates.clone()).map_err(|why| draft.unresolved.push(refusal(why))).ok()
+    parsed.map(|it| it.authority.certificates.clone()).map_err(|why| draft.unresolved.push(refusal(why))).ok()
 }
 
 /// Checks a URL that data planes fetch, or an issuer's URL, which is the base of its OpenID configuration. `parse` says which of

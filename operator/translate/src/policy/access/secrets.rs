@@ -81,7 +81,8 @@ fn without_plain_passwords(file: &[u8], field: usize) -> Vec<u8> {
         let fields = line.split(|byte| *byte == b':').enumerate().map(|(index, text)| {
             match text.strip_prefix(b"{PLAIN}").filter(|_| index == field) {
                 Some(password) => {
-                    let hash = ring::digest::digest(&ring::digest::SHA1_FOR_LEGACY_USE_ONLY, password);
+                    let hash =
+                        aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA1_FOR_LEGACY_USE_ONLY, password);
                     format!("{{SHA}}{}", STANDARD.encode(hash)).into_bytes()
                 }
                 None => text.to_vec(),

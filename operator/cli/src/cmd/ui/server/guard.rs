@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use aws_lc_rs::digest::{Digest, SHA256, digest};
+use aws_lc_rs::rand::{SecureRandom, SystemRandom};
 use axum::extract::{Request, State};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
@@ -11,8 +13,6 @@ use http::uri::Authority;
 use http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use postern_dataplane::admin::LOOPBACK_HOSTS;
 use postern_output::failure::{Failure, Message};
-use ring::digest::{Digest, SHA256, digest};
-use ring::rand::{SecureRandom, SystemRandom};
 
 use super::assets;
 
