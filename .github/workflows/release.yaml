@@ -1,4 +1,4 @@
-# Publishes a tag such as v0.3.0: the image and the charts in your registry, and all files as a GitHub release. Needs:
+# Publishes a tag such as v0.4.0: the image and the charts in your registry, and all files as a GitHub release. Needs:
 #
 # - the variable REGISTRY, such as registry.example.com/team, and the secrets REGISTRY_USERNAME and REGISTRY_PASSWORD
 # - the secrets COSIGN_PRIVATE_KEY and COSIGN_PASSWORD, from `cosign generate-key-pair`
@@ -122,7 +122,7 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          # GitHub does not tell this from a tag such as v0.3.0-rc.1, and would offer that as the latest release.
+          # GitHub does not tell this from a tag such as v0.4.0-rc.1, and would offer that as the latest release.
           prerelease=false
           [[ $GITHUB_REF_NAME != *-* ]] || prerelease=true
           {

@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 spec:
   podSelector:
@@ -49,8 +49,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 spec:
   minAvailable: 50%
@@ -74,8 +74,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
   annotations:
     example.com/role: gate
@@ -99,9 +99,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     grafana_dashboard: "1"
-    helm.sh/chart: postern-0.3.0
+    helm.sh/chart: postern-0.4.0
     team: edge
   annotations:
     grafana_folder: Postern
@@ -121,9 +121,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     grafana_dashboard: "1"
-    helm.sh/chart: postern-0.3.0
+    helm.sh/chart: postern-0.4.0
     team: edge
   annotations:
     grafana_folder: Postern
@@ -143,8 +143,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 rules:
   - apiGroups: [authentication.k8s.io]
@@ -163,8 +163,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 rules:
   - apiGroups: [apps]
@@ -197,8 +197,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 rules:
   - apiGroups: [""]
@@ -312,8 +312,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 rules:
   - apiGroups: [gateway.networking.k8s.io]
@@ -347,8 +347,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 rules:
   - apiGroups: [gateway.networking.k8s.io]
@@ -382,8 +382,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 rules:
   - apiGroups: [gateway.networking.k8s.io]
@@ -411,8 +411,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
     team: edge
 rules:
@@ -437,8 +437,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -460,8 +460,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -483,8 +483,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -508,8 +508,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 rules:
   # RBAC cannot restrict creation by name.
@@ -541,8 +541,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 rules:
   - apiGroups: [""]
@@ -563,8 +563,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 rules:
   - apiGroups: [""]
@@ -584,8 +584,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -608,8 +608,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -632,8 +632,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -656,8 +656,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -680,8 +680,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -705,8 +705,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 spec:
   type: ClusterIP
@@ -731,8 +731,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 spec:
   replicas: 3
@@ -753,8 +753,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: postern
         app.kubernetes.io/part-of: postern
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: postern-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: postern-0.4.0
         sidecar.istio.io/inject: "true"
         team: edge
         tier: control
@@ -883,8 +883,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
     tier: public
   annotations:
@@ -912,8 +912,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     prometheus: main
     team: edge
 spec:
@@ -940,8 +940,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     prometheus: main
     team: edge
 spec:
@@ -973,8 +973,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     prometheus: main
     team: edge
 spec:
@@ -1055,8 +1055,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 spec:
   failurePolicy: Fail
@@ -1124,8 +1124,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 spec:
   failurePolicy: Fail
@@ -1265,8 +1265,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 spec:
   failurePolicy: Fail
@@ -1298,8 +1298,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 spec:
   policyName: postern-system.gate.workloads
@@ -1316,8 +1316,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 spec:
   policyName: postern-system.gate.pods
@@ -1334,8 +1334,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     team: edge
 spec:
   policyName: postern-system.gate.classes

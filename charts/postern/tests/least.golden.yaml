@@ -12,8 +12,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   type: ClusterIP
   # Headless, since a data plane reports to every replica.
@@ -37,8 +37,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   replicas: 1
   revisionHistoryLimit: 10
@@ -61,8 +61,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: postern
         app.kubernetes.io/part-of: postern
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: postern-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: postern-0.4.0
         # Istio's sidecar listens on port 15021, too.
         sidecar.istio.io/inject: "false"
     spec:
@@ -109,12 +109,12 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: operator
-          image: localhost/postern:0.3.0
+          image: localhost/postern:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - operator
             - --controller-name=postern.dev/gateway-controller
-            - --image=localhost/postern:0.3.0
+            - --image=localhost/postern:0.4.0
             - --image-pull-policy=IfNotPresent
             - --service-type=LoadBalancer
             - --concurrent-rollouts=5

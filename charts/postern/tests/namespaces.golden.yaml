@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   minAvailable: 1
   # A pod that never gets ready must not keep a node from being drained.
@@ -35,8 +35,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 automountServiceAccountToken: false
 ---
 # Source: postern/templates/rbac/authenticator.yaml
@@ -51,8 +51,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
@@ -70,8 +70,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: [apps]
     resources: [daemonsets, deployments]
@@ -103,8 +103,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: [""]
     resources: [namespaces]
@@ -136,8 +136,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: ["gateway.networking.k8s.io"]
     resources: [gatewayclasses/status]
@@ -160,8 +160,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -182,8 +182,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -204,8 +204,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -228,8 +228,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   # RBAC cannot restrict creation by name.
   - apiGroups: [coordination.k8s.io]
@@ -259,8 +259,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: [""]
     resources: [configmaps, services]
@@ -365,8 +365,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: [""]
     resources: [configmaps, services]
@@ -471,8 +471,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: ["gateway.networking.k8s.io"]
     resources: [backendtlspolicies/status, gateways/status, grpcroutes/status, httproutes/status, listenersets/status, tcproutes/status, tlsroutes/status, udproutes/status]
@@ -502,8 +502,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: ["gateway.networking.k8s.io"]
     resources: [backendtlspolicies/status, gateways/status, grpcroutes/status, httproutes/status, listenersets/status, tcproutes/status, tlsroutes/status, udproutes/status]
@@ -533,8 +533,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -556,8 +556,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -579,8 +579,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -602,8 +602,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -625,8 +625,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -648,8 +648,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -671,8 +671,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -695,8 +695,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   type: ClusterIP
   # Headless, since a data plane reports to every replica.
@@ -720,8 +720,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   replicas: 2
   revisionHistoryLimit: 10
@@ -744,8 +744,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: postern
         app.kubernetes.io/part-of: postern
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: postern-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: postern-0.4.0
         # Istio's sidecar listens on port 15021, too.
         sidecar.istio.io/inject: "false"
     spec:
@@ -794,12 +794,12 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: operator
-          image: localhost/postern:0.3.0
+          image: localhost/postern:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - operator
             - --controller-name=postern.dev/gateway-controller
-            - --image=localhost/postern:0.3.0
+            - --image=localhost/postern:0.4.0
             - --image-pull-policy=IfNotPresent
             - --service-type=LoadBalancer
             - --concurrent-rollouts=5
@@ -864,8 +864,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
   annotations:
     helm.sh/resource-policy: keep
     meta.helm.sh/release-namespace: postern-system

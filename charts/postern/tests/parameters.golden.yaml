@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   minAvailable: 1
   # A pod that never gets ready must not keep a node from being drained.
@@ -35,8 +35,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 automountServiceAccountToken: false
 ---
 # Source: postern/templates/rbac/authenticator.yaml
@@ -51,8 +51,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
@@ -70,8 +70,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: [apps]
     resources: [daemonsets, deployments]
@@ -103,8 +103,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: [""]
     resources: [configmaps, services]
@@ -220,8 +220,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: [gateway.networking.k8s.io]
     resources: [backendtlspolicies/status, gatewayclasses/status, gateways/status, grpcroutes/status, httproutes/status, listenersets/status, tcproutes/status, tlsroutes/status, udproutes/status]
@@ -254,8 +254,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: [gateway.networking.k8s.io]
     resources: [backendtlspolicies, grpcroutes, httproutes, tcproutes, tlsroutes, udproutes]
@@ -288,8 +288,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   - apiGroups: [gateway.networking.k8s.io]
     resources: [backendtlspolicies, gateways, grpcroutes, httproutes, listenersets, referencegrants, tcproutes, tlsroutes, udproutes]
@@ -316,8 +316,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [gateway.networking.k8s.io]
@@ -341,8 +341,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -363,8 +363,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -385,8 +385,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -407,8 +407,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -431,8 +431,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 rules:
   # RBAC cannot restrict creation by name.
   - apiGroups: [coordination.k8s.io]
@@ -462,8 +462,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -486,8 +486,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   type: ClusterIP
   # Headless, since a data plane reports to every replica.
@@ -511,8 +511,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   replicas: 2
   revisionHistoryLimit: 10
@@ -535,8 +535,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: postern
         app.kubernetes.io/part-of: postern
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: postern-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: postern-0.4.0
         # Istio's sidecar listens on port 15021, too.
         sidecar.istio.io/inject: "false"
     spec:
@@ -585,12 +585,12 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: operator
-          image: localhost/postern:0.3.0
+          image: localhost/postern:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - operator
             - --controller-name=postern.dev/gateway-controller
-            - --image=localhost/postern:0.3.0
+            - --image=localhost/postern:0.4.0
             - --image-pull-policy=IfNotPresent
             - --service-type=LoadBalancer
             - --concurrent-rollouts=5
@@ -652,8 +652,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
   annotations:
     helm.sh/resource-policy: keep
     meta.helm.sh/release-namespace: postern-system
@@ -678,8 +678,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
   annotations:
     # The GatewayClass refers to it and is kept, too.
     helm.sh/resource-policy: keep
@@ -701,8 +701,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -769,8 +769,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -818,10 +818,10 @@ spec:
         && variables.pod.containers.all(it, it.name == 'postern' || variables.before.exists(old, it in old.containers))
       message: data planes must have exactly one container, named postern, and no init containers
     - expression: >-
-        variables.own.all(it, it.image == "localhost/postern:0.3.0"
+        variables.own.all(it, it.image == "localhost/postern:0.4.0"
         || variables.earlier.exists(old, old.image == it.image))
       message: >-
-        data planes must run the image localhost/postern:0.3.0, or keep their current image.
+        data planes must run the image localhost/postern:0.4.0, or keep their current image.
         If a webhook rewrites images, set the chart value admissionPolicy.imagePrefixes
     - expression: >-
         variables.own.all(it, has(it.command) && it.command == ['/postern-dataplane']
@@ -908,8 +908,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -940,8 +940,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   policyName: postern-system.postern.workloads
   validationActions: [Deny]
@@ -957,8 +957,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   policyName: postern-system.postern.pods
   validationActions: [Deny]
@@ -974,8 +974,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: postern-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: postern-0.4.0
 spec:
   policyName: postern-system.postern.classes
   validationActions: [Deny]

@@ -6,7 +6,7 @@ gatewayAPIVersion: v1.7.1
 implementation:
   organization: postern
   project: postern
-  version: v0.3.0
+  version: v0.4.0
 kind: ConformanceReport
 mode: default
 profiles:

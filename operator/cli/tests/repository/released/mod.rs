@@ -1,7 +1,7 @@
 //! What a release has promised keeps working: its names still exist, and what its users stored still loads.
 //!
-//! The folder of the last release has its names, and a sample of all that it stores. Those of earlier releases have only the first
-//! sample of each format that users still store. Never edit a sample. The keys in them protect nothing.
+//! The folder of the last release has its names. The folder of each release has a sample of what it was the first to
+//! accept or store. Never edit a sample. The keys in them protect nothing.
 
 mod state;
 mod stored;
@@ -23,11 +23,13 @@ const WITH_POLICIES: &str = "0.1.0+31e01bb";
 const WITH_STATE: &str = "0.2.0";
 /// The flags with which commands read its policies.yaml from standard input.
 const DROP_IN: &str = "--ingress-drop-in --ingress-gateway shop/web -f -";
-/// The last release.
-const LAST_RELEASE: &str = "0.3.0";
+/// The first release with `input.state`, cookies and saved configurations that later releases have to read.
+const WITH_INPUT: &str = "0.3.0";
 /// The flags for the Ingress in its policies.yaml, with the keys of a class that are new in it.
 const CLASS: &str = "--ingress-drop-in --ingress-class \
                      nginx,gateway=shop/web,default-certificate=shop/missing,version=v1.12,class-annotation=blog";
+/// The last release, which is the first with policies for a class and with model servers.
+const LAST_RELEASE: &str = "0.4.0";
 
 /// Returns the path of a file of a release, from the folder in which tests run.
 fn record(release: &str, file: &str) -> PathBuf {

@@ -11,7 +11,7 @@ use postern_support::folder::Folder;
 use postern_support::server::{Server, eventually};
 use serde_json::Value;
 
-use super::{CLASS, LAST_RELEASE, WITH_STATE, record, sample};
+use super::{CLASS, WITH_INPUT, WITH_STATE, record, sample};
 
 /// The CA in the recorded files, which the test replaces with a socket of its own.
 const RECORDED_CA: &str = "https://localhost:14000";
@@ -47,7 +47,7 @@ fn recorded_files(release: &str, ca: &str) -> [(String, Value); 4] {
 #[test]
 fn stored_state_keeps_its_session_certificate_account_and_backoff() {
     check_state(WITH_STATE);
-    check_state(&format!("{LAST_RELEASE}/server"));
+    check_state(&format!("{WITH_INPUT}/server"));
 }
 
 fn check_state(release: &str) {
@@ -97,7 +97,7 @@ fn check_state(release: &str) {
 fn stored_input_is_served_whole_in_place_of_a_broken_file() {
     let folder = Folder::with("released-input", &[]);
     for file in ["mistakes.yaml", "state/input.state"] {
-        folder.write(file, sample(LAST_RELEASE, file));
+        folder.write(file, sample(WITH_INPUT, file));
     }
     fs::set_permissions(folder.0.join("state"), Permissions::from_mode(0o700)).expect("it is ours");
     let flags = format!(
@@ -121,5 +121,5 @@ fn stored_input_is_served_whole_in_place_of_a_broken_file() {
     let (stored, held) = serve("kind: [");
     // The errors of mistakes.yaml would be held back too, if the record of them were lost.
     assert_eq!(held, ["policies.yaml"]);
-    assert_eq!(serve(&sample(LAST_RELEASE, "policies.yaml")), (stored, Vec::new()));
+    assert_eq!(serve(&sample(WITH_INPUT, "policies.yaml")), (stored, Vec::new()));
 }

@@ -15,7 +15,9 @@ use postern_support::transcript::transcript;
 use serde_json::{Value, json};
 
 use super::surface::{Names, add_fields};
-use super::{CLASS, DROP_IN, FIRST_RELEASE, LAST_RELEASE, WITH_POLICIES, WITH_STATE, record, run, sample};
+use super::{
+    CLASS, DROP_IN, FIRST_RELEASE, LAST_RELEASE, WITH_INPUT, WITH_POLICIES, WITH_STATE, record, run, sample,
+};
 
 /// Runs a command line, and returns its output after checking that it has found no problem.
 fn succeeds(release: &str, line: &str, input: &str) -> String {
@@ -46,14 +48,14 @@ fn stored_test_file_passes() {
 /// The file has the configuration of every-kind.yaml, with placeholders for its secrets.
 #[test]
 fn saved_configuration_with_every_kind_of_route_loads_whole() {
-    assert!(!saved_configuration("last-good-routes").layer4_routes.is_empty());
+    assert!(!saved_configuration(WITH_INPUT, "last-good-routes").layer4_routes.is_empty());
 }
 
 /// The file has the configuration of the policies.yaml of [`WITH_POLICIES`], with placeholders for its secrets.
 #[test]
 fn saved_configuration_with_policies_loads_whole() {
     let Config { access_policies, rate_limit_policies, traffic_policies, .. } =
-        saved_configuration("last-good-policies");
+        saved_configuration(WITH_INPUT, "last-good-policies");
     assert_eq!([access_policies.len(), rate_limit_policies.len(), traffic_policies.len()], [6, 2, 1]);
     assert!(access_policies.values().all(|policy| policy.fault.is_none()));
 }
@@ -62,7 +64,7 @@ fn saved_configuration_with_policies_loads_whole() {
 #[test]
 fn saved_configuration_with_http3_and_ingresses_loads_whole() {
     let Config { access_policies, domain_logins, http3, ingress_metrics, .. } =
-        saved_configuration("last-good-ingresses");
+        saved_configuration(WITH_INPUT, "last-good-ingresses");
     assert_eq!(
         [access_policies.len(), domain_logins.len(), http3.len(), ingress_metrics.len()],
         [5, 1, 1, 1]
@@ -73,7 +75,7 @@ fn saved_configuration_with_http3_and_ingresses_loads_whole() {
 /// The file has the configuration of policies.yaml.
 #[test]
 fn saved_configuration_with_cache_controls_and_a_self_signed_certificate_loads_whole() {
-    let Config { certificates, traffic_policies, .. } = saved_configuration("last-good");
+    let Config { certificates, traffic_policies, .. } = saved_configuration(WITH_INPUT, "last-good");
     let certificates = serde_json::to_value(certificates).expect("JSON");
     assert_eq!(certificates[format!("shop/{SELF_SIGNED}")]["chain"], "", "{certificates}");
     assert_eq!(
@@ -84,9 +86,17 @@ fn saved_configuration_with_cache_controls_and_a_self_signed_certificate_loads_w
     );
 }
 
-/// Returns the configuration that the last release has saved, after checking that nothing of it is lost.
-fn saved_configuration(name: &str) -> Config {
-    let file = record(LAST_RELEASE, name);
+/// The file has the configuration of policies.yaml.
+#[test]
+fn saved_configuration_with_policies_of_a_class_and_model_servers_loads_whole() {
+    let config = saved_configuration(LAST_RELEASE, "last-good");
+    assert!(config.access_policies["platform/company"].is_of_class);
+    assert!(config.backends.keys().any(|key| config.picker(key).is_some()));
+}
+
+/// Returns the configuration that a release has saved, after checking that nothing of it is lost.
+fn saved_configuration(release: &str, name: &str) -> Config {
+    let file = record(release, name);
     if let Some(source) = std::env::var_os("RECORD_CONFIG").filter(|_| !file.exists()) {
         let config: Config =
             serde_json::from_slice(&std::fs::read(source).expect("a file")).expect("a configuration");
@@ -121,6 +131,7 @@ fn stored_manifests_have_every_released_field() {
         (WITH_POLICIES, "policies.yaml"),
         (WITH_POLICIES, "parameters.yaml"),
         (WITH_STATE, "policies.yaml"),
+        (WITH_INPUT, "policies.yaml"),
         (LAST_RELEASE, "policies.yaml"),
     ] {
         for object in serde_saphyr::from_multiple::<Value>(&sample(release, file)).expect("YAML") {
@@ -158,28 +169,34 @@ fn stored_policies_with_a_cache_are_accepted_and_their_proofs_hold() {
 
 #[test]
 fn stored_cache_controls_and_class_settings_are_accepted() {
-    let status = succeeds(LAST_RELEASE, &format!("status {CLASS} -f policies.yaml"), "");
+    let status = succeeds(WITH_INPUT, &format!("status {CLASS} -f policies.yaml"), "");
     assert!(!status.contains("False") && status.matches("True").count() >= 19, "{status}");
     assert!(status.contains("shop/blog") && status.contains("get a self-signed one"), "{status}");
-    let result = succeeds(LAST_RELEASE, &format!("test {CLASS} -f policies.yaml policies.tests.yaml"), "");
+    let result = succeeds(WITH_INPUT, &format!("test {CLASS} -f policies.yaml policies.tests.yaml"), "");
     assert!(result.contains("3 of 3 tests passed"), "{result}");
+}
+
+#[test]
+fn stored_policies_of_a_class_and_model_servers_are_accepted_and_their_proof_holds() {
+    let status = succeeds(LAST_RELEASE, "status -f policies.yaml", "");
+    assert!(!status.contains("False") && status.matches("True").count() >= 12, "{status}");
+    let result = succeeds(LAST_RELEASE, "test -f policies.yaml policies.tests.yaml", "");
+    assert!(result.contains("2 of 2 tests passed"), "{result}");
 }
 
 /// `serve` wrote the log with shop.yaml of the first release.
 #[test]
 fn stored_access_log_is_replayed() {
-    let result = succeeds(LAST_RELEASE, "replay access.jsonl -f ../0.1.0/shop.yaml", "");
+    let result = succeeds(WITH_INPUT, "replay access.jsonl -f ../0.1.0/shop.yaml", "");
     assert!(result.contains("2 same, 0 different"), "{result}");
 }
 
 #[test]
 fn stored_login_cookie_is_still_a_session() {
-    let mut server = Server::start_in(
-        &record(LAST_RELEASE, ""),
-        ["--dev", "-f", "login.yaml", "--bind", "80=127.0.0.1:0"],
-    );
+    let mut server =
+        Server::start_in(&record(WITH_INPUT, ""), ["--dev", "-f", "login.yaml", "--bind", "80=127.0.0.1:0"]);
     let address = server.listener("shop/web http");
-    let cookie = format!("cookie: {}", sample(LAST_RELEASE, "login.cookie").trim());
+    let cookie = format!("cookie: {}", sample(WITH_INPUT, "login.cookie").trim());
     let [without, with] = ["cookie: other=1", &cookie]
         .map(|cookie| get(address, "app.localhost", "/", &["sec-fetch-mode: cors", cookie]));
     assert_eq!([without.status, with.status], [401, 200], "{with:?}");
@@ -190,7 +207,7 @@ fn stored_login_cookie_is_still_a_session() {
 /// The file is the entry of that name in the operator's Secret, whose format is that of the first release.
 #[test]
 fn stored_ca_of_the_channel_loads_whole() {
-    let stored = sample(LAST_RELEASE, "authority.json");
+    let stored = sample(WITH_INPUT, "authority.json");
     let authority: Authority = serde_json::from_str(&stored).expect("it loads");
     assert!(authority.server_config().is_ok() && authority.bundle().contains("BEGIN CERTIFICATE"));
     assert_eq!(serde_json::to_string(&authority).expect("JSON"), stored);
@@ -199,7 +216,7 @@ fn stored_ca_of_the_channel_loads_whole() {
 /// The file is the entry of that name in the operator's Secret.
 #[test]
 fn stored_ticket_seeds_stay_in_use() {
-    let stored = sample(LAST_RELEASE, "tickets.json");
+    let stored = sample(WITH_INPUT, "tickets.json");
     let seeds: TicketSeeds = serde_json::from_str(&stored).expect("they load");
     let since = serde_json::from_str::<Value>(&stored).expect("JSON")["seeds"][0]["since"].as_u64();
     let written = SystemTime::UNIX_EPOCH + Duration::from_secs(since.expect("a time"));
