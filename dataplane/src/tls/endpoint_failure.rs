@@ -8,7 +8,7 @@ use rustls::{AlertDescription, CertificateError, Error, OtherError};
 
 const NO_TLS: &str = "the endpoint does not speak TLS on this port: check the port that the policy is for";
 const NOTHING_IN_COMMON: &str = "the endpoint has no TLS version, cipher or key type in common with the gateway: it needs TLS 1.2 \
-    or 1.3 with ECDHE and AES-GCM or ChaCha20";
+    or 1.3 with ECDHE and AES-GCM or ChaCha20, and TLS 1.3 for a P-521 key";
 const UNTRUSTED: &str = "the certificate is not issued by a trusted CA: add its CA, which needs `CA:TRUE`, to \
     `caCertificateRefs`, or have the endpoint send its intermediate certificates";
 const MALFORMED: &str = "a certificate is malformed: issue it again";
@@ -91,7 +91,8 @@ fn of_certificate(error: &CertificateError) -> String {
         }
         CertificateError::UnsupportedSignatureAlgorithmContext { .. }
         | CertificateError::UnsupportedSignatureAlgorithmForPublicKeyContext { .. } => format!(
-            "a certificate uses an algorithm that is not supported, such as SHA-1: use SHA-256, SHA-384 or SHA-512, with {SUPPORTED_KEYS}"
+            "a certificate uses an algorithm that is not supported, such as SHA-1, or RSA-PSS with a salt longer than its hash: use \
+             SHA-256, SHA-384 or SHA-512, with {SUPPORTED_KEYS}"
         ),
         CertificateError::InvalidPurpose | CertificateError::InvalidPurposeContext { .. } => {
             "the certificate is not for servers: it needs `serverAuth` in its extended key usage, and `digitalSignature` in its key usage".into()
@@ -120,8 +121,8 @@ fn of_other(OtherError(error): &OtherError) -> String {
              supported, such as on directory names or email addresses: pin the certificate, or add it to `caCertificateRefs`"
         }
         webpki::Error::UnsupportedCriticalExtension => {
-            "a certificate has a critical extension that is not supported, such as certificate policies: add that certificate to \
-             `caCertificateRefs`, or reissue it with the extension marked as non-critical"
+            "a certificate has a critical extension that is not supported, such as certificate policies: reissue it with the \
+             extension marked as non-critical, or add it to `caCertificateRefs` if it is an intermediate CA"
         }
         webpki::Error::MaximumNameConstraintComparisonsExceeded
         | webpki::Error::MaximumPathBuildCallsExceeded

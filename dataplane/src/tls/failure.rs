@@ -117,7 +117,7 @@ fn of_certificate(error: &CertificateError) -> (&'static str, &'static str) {
         CertificateError::BadSignature => (
             INVALID,
             "a signature is wrong: the client does not have the key of its certificate, another CA of the same name issued it, \
-             or SHA-1 or an RSA key below 2048 bits is used",
+             or SHA-1, an RSA key below 2048 bits, or RSA-PSS with a salt longer than its hash is used",
         ),
         CertificateError::UnsupportedSignatureAlgorithmContext { .. }
         | CertificateError::UnsupportedSignatureAlgorithmForPublicKeyContext { .. }
@@ -137,8 +137,8 @@ fn of_certificate(error: &CertificateError) -> (&'static str, &'static str) {
             ),
             Some(webpki::Error::UnsupportedCriticalExtension) => (
                 INVALID,
-                "a certificate of the client has a critical extension that is not supported, such as certificate policies: add that \
-                 certificate to ca.crt",
+                "a certificate of the client has a critical extension that is not supported, such as certificate policies: reissue \
+                 it, or add it to ca.crt if it is an intermediate CA",
             ),
             Some(webpki::Error::NameConstraintViolation) => (
                 INVALID,

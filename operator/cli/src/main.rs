@@ -16,6 +16,9 @@ use self::arguments::{Cli, Command};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
+    // For the clients of Kubernetes and ACME, which may be behind proxies. Fails only if a provider is installed already.
+    let _ =
+        postern_common::without_post_quantum(rustls::crypto::aws_lc_rs::default_provider()).install_default();
     let command = match arguments::parse() {
         Ok(command) => command,
         Err(error) => return usage(&error),

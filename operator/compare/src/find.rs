@@ -90,7 +90,9 @@ pub fn find<'a, T>(
         let (mut all, mut hostnames) = (HashMap::default(), Hostnames::default());
         let mut is_on_named_hosts = true;
         for listener in listeners.listeners() {
-            for candidate in listener.candidates().map(Some).chain([None]) {
+            // Not `candidates`, whose sorting would take most of the time of a small search.
+            for candidate in listener.buckets().flat_map(|bucket| bucket.candidates()).map(Some).chain([None])
+            {
                 candidate.inspect(|candidate| hostnames.add_conditions(candidate));
                 let own = wanted(listener.name(), candidate);
                 if own.is_empty() {

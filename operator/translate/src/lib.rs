@@ -51,7 +51,7 @@ pub use crate::risks::{ObjectRisk, Risk, RiskKind, Risks};
 pub use crate::telemetry::HEADERS_ENTRY;
 pub use crate::tls::authorities::{AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY};
 pub use crate::tls::certificates::{
-    CERTIFICATE_ENTRIES, certificate_problem, max_entry, raw_entry as secret_entry,
+    CERTIFICATE_ENTRIES, certificate_problem, max_entry, raw_entry as secret_entry, served_chain,
 };
 pub use crate::tls::revocation::{MAX_REVOCATION_ENTRY, REVOCATION_ENTRY};
 pub use crate::translation::{Conditions, IngressOutcome, Part, Plan, Statuses, Translation, Warning};

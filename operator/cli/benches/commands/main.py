@@ -99,7 +99,7 @@ def cases() -> list[Case]:
         command("test, 100 requests", "test -f own_host requests.json"),
         command("test, 1 proof", "test -f own_host proof.json"),
         command("test, 100 proofs", "test -f own_host proofs.json"),
-        command("replay, 10,000 lines", "replay access.log -f own_host --against ingress"),
+        command("replay, 10,000 lines", "replay access.log -f own_host --against ingress --log-scheme http"),
         command("from-ingress", "from-ingress -f ingress"),
     ]
     for shape, application in SHAPES.items():

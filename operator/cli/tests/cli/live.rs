@@ -374,7 +374,9 @@ fn secret(name: &str, hostname: &str) -> String {
     let key = KeyPair::generate().expect("a key");
     let mut certificate = CertificateParams::new([hostname.to_owned()]).expect("a valid name");
     certificate.not_after = date_time_ymd(2025, 12, 5);
-    let pem = certificate.self_signed(&key).expect("a certificate").pem();
+    // Some exports begin with the root, whose dates and names do not count.
+    let root = rcgen::generate_simple_self_signed(["root.test".to_owned()]).expect("a certificate");
+    let pem = root.cert.pem() + &certificate.self_signed(&key).expect("a certificate").pem();
     let secret = serde_json::json!({
         "apiVersion": "v1", "kind": "Secret", "type": "kubernetes.io/tls",
         "metadata": { "name": name, "namespace": "shop" },

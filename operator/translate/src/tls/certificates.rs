@@ -171,6 +171,11 @@ pub fn certificate_problem(secret: &Secret) -> Option<String> {
     parse(secret).err()
 }
 
+/// Returns the chain of a usable Secret in PEM, as clients get it: beginning with the certificate of its key.
+pub fn served_chain(secret: &Secret) -> Option<String> {
+    parse(secret).ok().map(|pair| pair.certificate.chain.clone())
+}
+
 /// Removes byte order marks, behind which the parser of PEM would silently skip a section. Joined files have several.
 pub(super) fn without_marks(pem: &str) -> String {
     pem.replace('\u{feff}', "")

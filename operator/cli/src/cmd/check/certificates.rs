@@ -11,6 +11,7 @@ use postern_explain::certificates::{Certificates, Leaf, covers, is_unasked, leaf
 use postern_input::Input;
 use postern_input::live::access::Connection;
 use postern_input::live::unread;
+use postern_translate::{secret_entry, served_chain};
 
 use super::report::{Check, Problem, count};
 
@@ -41,7 +42,14 @@ async fn read(client: &Client, input: &Input, shows: impl Fn(&str) -> bool) -> C
             let secret = secrets.get(&key.name).await;
             let certificate = secret.map_err(|error| unread(&format!("get Secret {key}"), &error));
             let certificate = certificate.and_then(|secret| {
-                leaf(secret.data.as_ref().and_then(|data| data.get("tls.crt")).map_or(&[][..], |it| &it.0))
+                let chain = served_chain(&secret);
+                leaf(
+                    chain
+                        .as_deref()
+                        .map(str::as_bytes)
+                        .or(secret_entry(&secret, "tls.crt"))
+                        .unwrap_or_default(),
+                )
             });
             (key, certificate)
         }

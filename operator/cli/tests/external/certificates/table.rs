@@ -36,7 +36,28 @@ pub const PAIRS: &[Pair] = &[
     Pair { saved: "openssl ec -in leaf.key -conv_form compressed", ..USUAL },
     Pair { order: "root.crt middle.crt leaf.crt", ..USUAL },
     Pair { order: "middle.crt leaf.crt", ..USUAL },
-    Pair { saved: "cat middle.key", refusal: Some("does not match the certificate"), ..USUAL },
+    Pair {
+        saved: "cat middle.key",
+        refusal: Some("certificate 2 in tls.crt, which is marked as a CA"),
+        ..USUAL
+    },
+    Pair { saved: "cat root.key", refusal: Some("does not match the certificate"), ..USUAL },
+    Pair {
+        key: "ecparam -name prime256v1 -genkey -param_enc explicit",
+        refusal: Some("spells out its curve"),
+        ..USUAL
+    },
+    Pair {
+        key: "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 | openssl ec -conv_form compressed",
+        refusal: Some("compressed"),
+        ..USUAL
+    },
+    Pair {
+        key: SECP256K1,
+        order: "root.crt middle.crt leaf.crt",
+        refusal: Some("the curve secp256k1"),
+        ..USUAL
+    },
     Pair {
         saved: "openssl pkey -in leaf.key -aes256 -passout pass:secret",
         refusal: Some("encrypted"),
@@ -107,6 +128,15 @@ pub const CHAINS: &[Chain] = &[
     Chain {
         extensions: ["nameConstraints=critical,permitted;DNS:example.org", ""],
         verdict: Verdict::Invalid,
+        ..PLAIN
+    },
+    Chain {
+        keys: [P256, RSA, P256],
+        signature: "-sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:max",
+        verdict: Verdict::Unsupported {
+            says: "RSA-PSS with a salt longer than its hash",
+            way_out: "leaf.crt",
+        },
         ..PLAIN
     },
     Chain { signature: "-sha1", verdict: Verdict::Invalid, ..PLAIN },
