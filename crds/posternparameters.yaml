@@ -40,8 +40,8 @@ spec:
               is not set takes its value from the parameters of the GatewayClass, or else has
               its default. Lists, `backendRef`, `samplingRate` and `clientAddress` are replaced
               as a whole. Everything else is merged field by field. `postern serve` applies
-              only `dataPlane`, `backends`, `telemetry`, `listenerSets`, `tls` and `locked`,
-              because it runs no pods and no Service.
+              `dataPlane`, `backends`, `telemetry`, `listenerSets`, `tls` and `locked`, and of
+              the other fields only those that restrict its addresses, its clients and its CPU.
             properties:
               autoscaling:
                 description: "Creates a HorizontalPodAutoscaler for each Gateway, which scales the pods by CPU usage. `{}` turns it on with the defaults. The cluster needs a metrics server. In a Gateway's parameters, it replaces `replicas` of the GatewayClass, and the other way round. Default: off."
@@ -149,8 +149,8 @@ spec:
                   bufferedBodies:
                     description: >-
                       Limits the memory for request bodies that are buffered. Half of each amount is
-                      for authorization filters, a quarter for retries, and a quarter for mirrors. Each
-                      amount is from `1Ki` to `1Ti`.
+                      for authorization filters and model servers, a quarter for retries, and a quarter
+                      for mirrors. Each amount is from `1Ki` to `1Ti`.
                     properties:
                       perConnection:
                         anyOf:

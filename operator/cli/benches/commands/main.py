@@ -100,7 +100,7 @@ def cases() -> list[Case]:
         command("test, 1 proof", "test -f own_host proof.json"),
         command("test, 100 proofs", "test -f own_host proofs.json"),
         command("replay, 10,000 lines", "replay access.log -f own_host --against ingress --log-scheme http"),
-        command("from-ingress", "from-ingress -f ingress"),
+        command("from-ingress", "from-ingress -f ingress", 1),
     ]
     for shape, application in SHAPES.items():
         found.append(server(f"serve, {shape}: start", application.__name__, is_reload=False))

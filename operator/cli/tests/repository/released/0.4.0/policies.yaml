@@ -41,7 +41,11 @@ kind: Gateway
 metadata: {name: web, namespace: shop}
 spec:
   gatewayClassName: postern
-  listeners: [{name: http, port: 80, protocol: HTTP}]
+  listeners:
+  - {name: http, port: 80, protocol: HTTP}
+  - {name: chat, port: 80, protocol: HTTP, hostname: chat.example.com}
+  - {name: code, port: 80, protocol: HTTP, hostname: code.example.com}
+  - {name: search, port: 80, protocol: HTTP, hostname: search.example.com}
 ---
 apiVersion: postern.dev/v1alpha1
 kind: TrafficPolicy
