@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use x509_parser::asn1_rs::{Any, FromDer};
+use x509_parser::asn1_rs::{Any, FromDer, Tag};
 use x509_parser::public_key::PublicKey;
 use x509_parser::x509::SubjectPublicKeyInfo;
 
@@ -29,7 +29,9 @@ pub fn unsupported_key(key: &SubjectPublicKeyInfo<'_>) -> Option<String> {
 }
 
 fn describe(key: &SubjectPublicKeyInfo<'_>) -> String {
-    let curve = key.algorithm.parameters.as_ref().and_then(|it| it.as_oid().ok());
+    // `as_oid` would read any other parameters as an identifier too.
+    let named = key.algorithm.parameters.as_ref().filter(|it| it.tag() == Tag::Oid);
+    let curve = named.and_then(|it| it.as_oid().ok());
     let id = curve.as_ref().unwrap_or(&key.algorithm.algorithm).to_id_string();
     let phrase = match id.as_str() {
         "1.2.840.10040.4.1" => "a DSA key",

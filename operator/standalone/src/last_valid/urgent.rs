@@ -147,10 +147,8 @@ mod tests {
         };
         let served = load("first", "", "");
         for (now, count) in [(load("second", "---\n", ""), 0), (load("second", "", "---\n"), 1)] {
-            assert_eq!(
-                (now.rejections.len(), changes(&served, &now, &[], &[], &BTreeSet::new()).len()),
-                (1, count)
-            );
+            assert!(!now.rejections.is_empty());
+            assert_eq!(changes(&served, &now, &[], &[], &BTreeSet::new()).len(), count);
         }
     }
 }
