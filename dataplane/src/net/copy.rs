@@ -16,6 +16,7 @@ use tokio::time::{sleep, timeout};
 
 use super::socket::MAX_UNREAD;
 use super::spare::recycle;
+use super::step::SMALL_STEP;
 use super::stream::Conn;
 
 /// Copies both ways between a client and an endpoint.
@@ -61,9 +62,7 @@ enum CopyError {
 /// One direction of a relay, which keeps its result.
 type Direction<'a, F> = Pin<&'a mut MaybeDone<F>>;
 
-/// Maximum number of bytes that are read at once.
-const READ_SIZE: usize = 64 * 1024;
-/// The same after a small read. Allocators have small buffers at hand.
+/// The most bytes that are read at once after a small read. Allocators have small buffers at hand.
 const SMALL_READ_SIZE: usize = 4096;
 /// The longest stream whose last bytes are held back to share a packet with its end.
 const MAX_CORKED: u64 = MAX_UNREAD / 2;
@@ -180,12 +179,12 @@ async fn copy(from: &Conn, to: &Conn) -> Result<(), CopyError> {
             }
         })
         .await;
-        room = if spliced + buffer.len() < SMALL_READ_SIZE { SMALL_READ_SIZE } else { READ_SIZE };
+        room = if spliced + buffer.len() < SMALL_READ_SIZE { SMALL_READ_SIZE } else { SMALL_STEP };
         copied += (spliced + buffer.len()) as u64;
         // A second read finds the rest of a large message, or the end of a short stream, which then leaves with the last bytes.
         if spliced == 0
-            && (room == READ_SIZE || copied <= MAX_CORKED)
-            && (1..READ_SIZE / 2).contains(&buffer.len())
+            && (room == SMALL_STEP || copied <= MAX_CORKED)
+            && (1..SMALL_STEP / 2).contains(&buffer.len())
             && let Some(read) = poll_immediate(from.read_up_to(room / 2, &mut buffer)).await
         {
             is_open = read;
@@ -194,8 +193,12 @@ async fn copy(from: &Conn, to: &Conn) -> Result<(), CopyError> {
             }
         }
         to.write_all(&buffer).await.map_err(CopyError::Write)?;
+        let is_full = buffer.len() >= SMALL_STEP;
         recycle(buffer);
         to.flush().await.map_err(CopyError::Write)?;
+        if is_full {
+            room = from.step_size(&to);
+        }
         if !is_open.map_err(CopyError::Read)? {
             break;
         }
@@ -216,7 +219,7 @@ async fn discard(conn: &Conn) -> io::Result<()> {
     let mut count = 0;
     while count < MAX_DISCARDED {
         let mut buffer = BytesMut::new();
-        if !conn.read_up_to(READ_SIZE, &mut buffer).await? {
+        if !conn.read_up_to(SMALL_STEP, &mut buffer).await? {
             return Ok(());
         }
         count += buffer.len();

@@ -6,6 +6,7 @@ use std::pin::{Pin, pin};
 use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
+use rustix::event::PollFlags;
 use socket2::{SockRef, TcpKeepalive};
 use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf};
 use tokio::net::TcpStream;
@@ -198,14 +199,17 @@ impl Socket {
         self.is_reset
     }
 
-    /// Returns a second handle of the socket, which becomes writable when the kernel has sent all that was written. The first one
-    /// cannot tell, since the runtime remembers that it was writable.
+    /// Returns a second handle of the socket, which becomes writable when the kernel has sent all that was written, or `None` if it
+    /// has. The first handle cannot tell, since the runtime remembers that it was writable.
     ///
     /// Fails if there is no file descriptor left.
-    pub(super) fn until_transmitted(&self) -> io::Result<TcpStream> {
-        let socket = SockRef::from(&self.tcp).try_clone()?;
+    pub(super) fn until_transmitted(&self) -> io::Result<Option<TcpStream>> {
+        let socket = SockRef::from(&self.tcp);
         platform::set_max_unsent(&socket, 1)?;
-        TcpStream::from_std(socket.into())
+        if platform::is_ready(&socket, PollFlags::OUT) == Ok(true) {
+            return Ok(None);
+        }
+        TcpStream::from_std(socket.try_clone()?.into()).map(Some)
     }
 
     pub(crate) fn into_tcp(self) -> TcpStream {

@@ -13,18 +13,16 @@ use std::time::{Duration, Instant};
 use bytes::BytesMut;
 use tokio::task::coop;
 
-use super::budget::ReceiveMeter;
 use super::buffered::{Buffered, Transport, is_bulk};
 use super::platform;
 use super::socket::Socket;
+use super::step::step_size;
 use super::stream::Conn;
 
 /// How many workers can splice at the same moment. Each pipe takes two of the reserved file descriptors.
 const MAX_PIPES: usize = 16;
 /// The most bytes of one step, and so the most that wait in memory for a receiver that stops.
 const PIPE_SIZE: usize = 512 * 1024;
-/// The same for a receiver that has not shown that it is fast. It is the size of an ordinary read.
-const SMALL_STEP: usize = 64 * 1024;
 /// How long bytes are copied after the kernel has refused a pipe or the call.
 const PAUSE: Duration = Duration::from_secs(10);
 
@@ -101,7 +99,7 @@ fn step(
     let Some(mut slot) = pool.iter().find_map(|slot| slot.try_lock().ok()) else { return Ok(0) };
     let Some((mut reader, writer)) = slot.take() else { return Ok(0) };
 
-    let room = step_size(receiver, from.meter.as_ref());
+    let room = step_size(from.meter.as_ref(), receiver, PIPE_SIZE);
     if let Some(meter) = &mut from.meter {
         meter.prepare_read(room, &sender.tcp().into());
     }
@@ -138,16 +136,6 @@ fn step(
     Ok(passed)
 }
 
-/// Returns the most bytes that the next step takes. Large steps cost less CPU time, but make the kernel enlarge the sender's
-/// receive buffer, and what the receiver leaves of them waits in memory. So a receiver has to earn them by not holding us up.
-fn step_size(receiver: &Socket, meter: Option<&ReceiveMeter>) -> usize {
-    if !meter.is_none_or(ReceiveMeter::has_room) {
-        return SMALL_STEP;
-    }
-    let earned = usize::try_from(receiver.sent_without_waiting() / 4).unwrap_or(usize::MAX);
-    earned.clamp(SMALL_STEP, PIPE_SIZE)
-}
-
 /// Returns whether both sockets may be ready, and the task may go on. A step uses three units of the task's budget, as a read
 /// and a write do together, so that the other connections of the worker get their turn as often.
 fn is_ready(sender: &Socket, receiver: &Socket, cx: &mut Context<'_>) -> bool {
@@ -166,7 +154,7 @@ mod tests {
     use tokio::net::{TcpListener, TcpStream};
 
     use super::*;
-    use crate::net::limit_unsent;
+    use crate::net::{SMALL_STEP, limit_unsent};
 
     /// The two connections of a gateway, and their peers.
     struct Path {
@@ -244,15 +232,15 @@ mod tests {
     #[tokio::test]
     async fn steps_grow_while_the_receiver_keeps_up_and_are_small_once_it_has_not() {
         let (pool, mut path, piece) = ([Mutex::new(Slot::Unused)], Path::new().await, [b's'; 16 * 1024]);
-        let size = |path: &Path| step_size(path.to.io().socket(), None);
+        let size = |path: &Path| step_size(None, path.to.io().socket(), PIPE_SIZE);
         assert_eq!(size(&path), SMALL_STEP);
         for _ in 0..4 * PIPE_SIZE / piece.len() {
             assert_eq!(path.pass(&pool, &piece).await.0, piece.len());
             path.receive(&piece).await;
         }
-        assert_eq!(size(&path), PIPE_SIZE);
+        assert_eq!((size(&path), path.from.step_size(&path.to)), (PIPE_SIZE, 256 * 1024));
         while path.pass(&pool, &piece).await == (piece.len(), BytesMut::new()) {}
-        assert_eq!(size(&path), SMALL_STEP);
+        assert_eq!((size(&path), path.from.step_size(&path.to)), (SMALL_STEP, SMALL_STEP));
     }
 
     #[tokio::test]

@@ -324,7 +324,7 @@ impl Conn {
     pub(crate) async fn transmitted(&self) {
         let watched = self.io().socket().until_transmitted();
         // Without a file descriptor, there is no way to tell.
-        if let Ok(watched) = watched {
+        if let Ok(Some(watched)) = watched {
             let _ = watched.writable().await;
         }
     }

@@ -7,7 +7,7 @@ use http::HeaderMap;
 
 use super::chunked::{ChunkedDecoder, take_data};
 use crate::codec::body::Framing;
-use crate::net::Conn;
+use crate::net::{Conn, SMALL_STEP};
 
 /// A body that is being read.
 ///
@@ -19,6 +19,8 @@ pub(crate) struct BodyReader {
     chunks: ChunkedDecoder,
     /// Whether a reset ends a body without a length, as a close does. Otherwise it breaks the body.
     may_end_with_reset: bool,
+    /// The number of bytes that are read at once.
+    step: usize,
 }
 
 /// Why a body cannot be read to its end.
@@ -34,14 +36,13 @@ pub(crate) enum ReadError {
     Malformed(&'static str),
 }
 
-/// The number of bytes that are read at once.
-const READ_SIZE: usize = 64 * 1024;
-/// The last read may be larger. A short end would cost another read and write, and wait in the socket while the receiver is slow.
-const LAST_READ_SIZE: u64 = 96 * 1024;
+/// By how many bytes the last read may be larger. A short end would cost another read and write, and wait in the socket while the
+/// receiver is slow.
+const SHORT_END: usize = 32 * 1024;
 
 impl BodyReader {
     pub(crate) fn new(framing: Framing) -> Self {
-        Self { framing, chunks: ChunkedDecoder::new(), may_end_with_reset: false }
+        Self { framing, chunks: ChunkedDecoder::new(), may_end_with_reset: false, step: SMALL_STEP }
     }
 
     /// Reads the body of a response that refuses an upload. Its server may close with the upload unread, which makes a reset.
@@ -56,6 +57,12 @@ impl BodyReader {
             Framing::Length(_) | Framing::UntilClose => false,
             Framing::Chunked => self.chunks.is_done(),
         }
+    }
+
+    /// Sets the number of bytes that are read at once, unless the body has chunks. Those are passed on one by one, and each would
+    /// keep the whole buffer in memory.
+    pub(crate) fn set_step(&mut self, step: usize) {
+        self.step = if self.framing == Framing::Chunked { SMALL_STEP } else { step };
     }
 
     /// Takes the trailers of a body that was read to its end.
@@ -121,8 +128,8 @@ impl BodyReader {
     /// Returns the room for the next read: more than is left, since one that fills its room does not tell whether there is more.
     fn room(&self) -> usize {
         match self.framing {
-            Framing::Length(left) if left < LAST_READ_SIZE => left as usize + 1,
-            Framing::Length(_) | Framing::None | Framing::Chunked | Framing::UntilClose => READ_SIZE,
+            Framing::Length(left) if left < (self.step + SHORT_END) as u64 => left as usize + 1,
+            Framing::Length(_) | Framing::None | Framing::Chunked | Framing::UntilClose => self.step,
         }
     }
 }

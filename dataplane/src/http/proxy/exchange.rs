@@ -271,6 +271,7 @@ pub(super) async fn copy_response_body(
         if writer.is_full() {
             flush_to_client(writer, deadlines).await?;
             deadlines.record_activity();
+            source.keep_pace_with(writer);
         }
         let chunk = {
             let mut read = pin!(source.read_body());

@@ -4,6 +4,7 @@ use bytes::Bytes;
 use http::HeaderMap;
 
 use crate::backend::upstream::Upstream;
+use crate::codec::body::BodyWriter;
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
 
@@ -17,6 +18,9 @@ pub(super) trait ResponseSource: Send {
 
     /// Reads the next chunk of the body; `None` at its end. Has to be cancel safe.
     fn read_body(&mut self) -> impl Future<Output = Result<Option<Bytes>, Fault>> + Send;
+
+    /// Adapts the size of the next chunks to how fast the writer sends them.
+    fn keep_pace_with(&mut self, _: &BodyWriter) {}
 
     /// Reads the trailers, after the body.
     fn read_trailers(&mut self) -> impl Future<Output = Result<Option<HeaderMap>, Fault>> + Send;
@@ -39,6 +43,10 @@ impl ResponseSource for Upstream {
     #[inline]
     fn read_body(&mut self) -> impl Future<Output = Result<Option<Bytes>, Fault>> + Send {
         Self::read_body(self)
+    }
+
+    fn keep_pace_with(&mut self, writer: &BodyWriter) {
+        Self::keep_pace_with(self, writer);
     }
 
     #[inline]

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use nix::sys::socket::setsockopt;
 use nix::sys::socket::sockopt::Ipv6DontFrag;
-use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use rustix::event::PollFlags;
 use rustix::io::{Errno, retry_on_intr};
 use rustix::net::sockopt::{
     Ipv4PathMtuDiscovery, Ipv6PathMtuDiscovery, set_ip_mtu_discover, set_ipv6_mtu_discover,
@@ -47,7 +47,7 @@ mod options {
 #[inline]
 pub(crate) fn accept(listener: &Socket) -> io::Result<(Socket, SockAddr)> {
     // The runtime accepts until the queue is empty, and `accept4` builds a whole socket before it looks.
-    if poll(&mut [PollFd::new(listener, PollFlags::IN)], Some(&Timespec::default())) == Ok(0) {
+    if super::is_ready(listener, PollFlags::IN) == Ok(false) {
         return Err(io::ErrorKind::WouldBlock.into());
     }
     listener.accept4(nix::libc::SOCK_NONBLOCK | nix::libc::SOCK_CLOEXEC)

@@ -7,6 +7,9 @@ mod linux;
 #[cfg(not(target_os = "linux"))]
 mod other;
 
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use socket2::Socket;
+
 #[cfg(target_os = "linux")]
 pub(crate) use self::linux::{
     accept, clamp_window, freeze_receive_buffer, permit_fragments, pipe, send_corked, set_max_unsent,
@@ -17,3 +20,9 @@ pub(crate) use self::other::{
     accept, clamp_window, freeze_receive_buffer, permit_fragments, pipe, send_corked, set_max_unsent,
     set_quick_ack, set_user_timeout, splice,
 };
+
+/// Asks the kernel whether a socket is ready for `events`. The runtime knows only what was so at its last turn.
+#[inline]
+pub(super) fn is_ready(socket: &Socket, events: PollFlags) -> rustix::io::Result<bool> {
+    poll(&mut [PollFd::new(socket, events)], Some(&Timespec::default())).map(|count| count > 0)
+}

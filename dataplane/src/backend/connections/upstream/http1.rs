@@ -165,6 +165,11 @@ impl Http1Upstream {
         read.map_err(|error| Fault::Upstream(error.to_string()))
     }
 
+    /// Adapts the size of the next reads to how fast `receiver` takes the body.
+    pub(crate) fn keep_pace_with(&mut self, receiver: &Conn) {
+        self.body.set_step(self.conn.step_size(receiver));
+    }
+
     /// Takes the trailers, once the body was read.
     pub(crate) fn take_trailers(&mut self) -> Option<HeaderMap> {
         self.body.take_trailers()

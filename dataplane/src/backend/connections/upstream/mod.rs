@@ -110,6 +110,13 @@ impl Upstream {
         }
     }
 
+    /// Adapts the size of the next chunks to how fast `writer` sends them. HTTP/2 and HTTP/3 have flow control for that.
+    pub(crate) fn keep_pace_with(&mut self, writer: &BodyWriter) {
+        if let (Self::H1(upstream), BodyWriter::H1 { conn, .. }) = (self, writer) {
+            upstream.keep_pace_with(conn);
+        }
+    }
+
     /// Reads the trailers.
     pub(crate) async fn read_trailers(&mut self) -> Result<Option<HeaderMap>, Fault> {
         match self {

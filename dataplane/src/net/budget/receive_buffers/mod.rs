@@ -198,9 +198,10 @@ impl ReceiveMeter {
         self.check(socket);
     }
 
-    /// Returns whether less than half of the budget is used.
-    pub(in crate::net) fn has_room(&self) -> bool {
-        self.budget.has_room()
+    /// Returns how many bytes a read may take beyond the usual: as many as are claimed, while less than half of the budget is used.
+    /// So what such reads hold together is less than that half.
+    pub(in crate::net) fn spare_bytes(&self) -> usize {
+        if self.budget.has_room() { self.claimed } else { 0 }
     }
 
     /// Returns whether the buffer is claimed or limited.

@@ -172,3 +172,12 @@ fn each_quic_connection_leaves_room_for_the_next() {
     let take_all = || (0..).take_while(|held| budget.try_take(1, *held)).count();
     assert_eq!([take_all(), take_all(), take_all()], [32, 16, 8]);
 }
+
+#[tokio::test]
+async fn reads_grow_only_by_their_claim_and_while_half_of_the_budget_is_free() {
+    let budget = budget_of(512 * KIB);
+    let (quiet, busy) = (Connection::new(&budget, ENLARGED), Connection::busy(&budget));
+    assert_eq!([&quiet, &busy].map(|it| it.meter.spare_bytes()), [0, 128 * KIB]);
+    let other = Connection::busy(&budget);
+    assert_eq!([&busy, &other].map(|it| it.meter.spare_bytes()), [0, 0]);
+}
