@@ -13,7 +13,7 @@ const RSA_BITS: RangeInclusive<usize> = 2048..=8192;
 
 /// Returns `None` if the signatures of a key can be verified, and else a phrase for it, such as "an RSA key of 1024 bits".
 pub fn unsupported_key(key: &SubjectPublicKeyInfo<'_>) -> Option<String> {
-    let algorithm = content(key.raw).and_then(content);
+    let algorithm = der_content(key.raw).and_then(der_content);
     let known = rustls::crypto::aws_lc_rs::default_provider().signature_verification_algorithms.all;
     if !known.iter().any(|it| Some(it.public_key_alg_id().as_ref()) == algorithm) {
         return Some(describe(key));
@@ -46,8 +46,8 @@ fn describe(key: &SubjectPublicKeyInfo<'_>) -> String {
     phrase.into()
 }
 
-/// Returns the content of the first value in DER.
-fn content(der: &[u8]) -> Option<&[u8]> {
+/// Returns the first value of DER without its tag and length, which is the form that webpki compares.
+pub fn der_content(der: &[u8]) -> Option<&[u8]> {
     Any::from_der(der).ok().map(|(_, value)| value.data)
 }
 

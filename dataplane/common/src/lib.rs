@@ -14,7 +14,7 @@ mod token_bucket;
 pub use backoff::Backoff;
 pub use key_exchange::without_post_quantum;
 pub use key_pair::new_key_pair;
-pub use keys::{SUPPORTED_KEYS, unsupported_key};
+pub use keys::{SUPPORTED_KEYS, der_content, unsupported_key};
 pub use lock::lock;
 pub use log_filter::{log_filter, log_variable};
 pub use process::ProcessStats;

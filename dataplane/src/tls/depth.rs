@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
+use postern_common::der_content;
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
-use super::leaf::content;
 use super::trust::Trust;
 
 /// The limit of one validation.
@@ -19,7 +19,10 @@ impl Depth {
     pub(super) fn new(limit: u8, trust: &Trust) -> Self {
         let mut names = Vec::from_iter(trust.certificates().filter_map(|der| {
             let (_, x509) = X509Certificate::from_der(&der).ok()?;
-            Some((content(x509.subject().as_raw())?.to_vec(), content(x509.issuer().as_raw())?.to_vec()))
+            Some((
+                der_content(x509.subject().as_raw())?.to_vec(),
+                der_content(x509.issuer().as_raw())?.to_vec(),
+            ))
         }));
         // All replicas have to choose the same issuer of a CA that has several.
         names.sort();

@@ -117,8 +117,9 @@ fn of_other(OtherError(error): &OtherError) -> String {
             "the chain has more intermediate certificates than one of its CAs allows"
         }
         webpki::Error::NameConstraintViolation => {
-            "the certificate has a name that its CA may not issue certificates for, or a CA has name constraints that are not \
-             supported, such as on directory names or email addresses: pin the certificate, or add it to `caCertificateRefs`"
+            "the certificate has a name that its CA may not issue certificates for: reissue it. If its names are allowed, a CA has \
+             name constraints that are not supported, such as on directory names or email addresses: only then pin the certificate, \
+             or add it to `caCertificateRefs`"
         }
         webpki::Error::UnsupportedCriticalExtension => {
             "a certificate has a critical extension that is not supported, such as certificate policies: reissue it with the \

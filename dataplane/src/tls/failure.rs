@@ -142,8 +142,9 @@ fn of_certificate(error: &CertificateError) -> (&'static str, &'static str) {
             ),
             Some(webpki::Error::NameConstraintViolation) => (
                 INVALID,
-                "the client certificate has a name that its CA may not issue certificates for, or a CA has name constraints that are \
-                 not supported, such as on directory names or email addresses: add the client certificate to ca.crt",
+                "the client certificate has a name that its CA may not issue certificates for: reissue it. If its names are allowed, a \
+                 CA has name constraints that are not supported, such as on directory names or email addresses: only then add the \
+                 client certificate to ca.crt",
             ),
             _ => (INVALID, "the client certificate violates a constraint of its CAs, or is malformed"),
         },

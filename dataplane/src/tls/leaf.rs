@@ -5,12 +5,12 @@
 
 use std::time::Duration;
 
+use postern_common::der_content;
 use rustls::client::danger::HandshakeSignatureValid;
 use rustls::crypto::WebPkiSupportedAlgorithms;
 use rustls::pki_types::{CertificateDer, SubjectPublicKeyInfoDer, TrustAnchor, UnixTime};
 use rustls::{CertificateError, DigitallySignedStruct, Error, RootCertStore};
 use webpki::{EndEntityCert, RawPublicKeyEntity};
-use x509_parser::asn1_rs::Any;
 use x509_parser::oid_registry::{OID_X509_EXT_NAME_CONSTRAINTS, OID_X509_EXT_SUBJECT_ALT_NAME};
 use x509_parser::prelude::{ASN1Time, FromDer, X509Certificate, X509Version};
 
@@ -70,7 +70,7 @@ impl<'a> Leaf<'a> {
 
     /// Returns whether the certificate claims to be issued by this CA.
     pub(super) fn names_as_issuer(&self, root: &TrustAnchor<'_>) -> bool {
-        content(self.x509.issuer().as_raw()) == Some(root.subject.as_ref())
+        der_content(self.x509.issuer().as_raw()) == Some(root.subject.as_ref())
     }
 
     /// Fails unless the certificate is valid at this time, and may be used in this role.
@@ -149,11 +149,6 @@ pub(super) fn verify_tls12_with_key(
     } else {
         Err(CertificateError::BadSignature.into())
     }
-}
-
-/// Returns the first element of DER without its tag and length, which is the form that webpki compares.
-pub(super) fn content(der: &[u8]) -> Option<&[u8]> {
-    Any::from_der(der).ok().map(|(_, element)| element.data)
 }
 
 /// Returns whether any of these CAs may issue certificates for some names only. webpki does not apply that to common names.

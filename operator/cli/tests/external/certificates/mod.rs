@@ -200,3 +200,20 @@ fn chain_gets_the_verdict_of_openssl_or_a_true_message_and_a_way_out() {
         assert!(!issued.status().contains("InvalidCACertificateRef"), "row {row}");
     }
 }
+
+#[test]
+fn useless_ca_of_optional_certificates_keeps_no_client_without_one_out() {
+    let chain = CHAINS.iter().find(|it| matches!(it.verdict, Verdict::UselessRoot { .. }));
+    let issued = Issued::new("optional", chain.expect("a row"));
+    issued.must(&format!(
+        "openssl {P256} -out tls.key && openssl req -x509 -key tls.key -subj /CN={HOST} -out tls.crt"
+    ));
+    for (mode, is_served) in [("Optional", true), ("Required", false)] {
+        let options = format!("client-ca-secret: ca, postern.dev/client-certificate: {mode}");
+        let manifests = MANIFESTS.replace("BACKEND", "127.0.0.1:1").replace("client-ca-secret: ca", &options);
+        issued.0.write("all.yaml", manifests);
+        assert!(issued.status().contains("InvalidCACertificateRef"), "{mode}");
+        let (_server, [_, https, mutual]) = issued.serve();
+        assert_eq!([https, mutual].map(|it| issued.is_served(it, "")), [true, is_served], "{mode}");
+    }
+}
