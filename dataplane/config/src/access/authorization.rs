@@ -4,9 +4,10 @@ use std::net::IpAddr;
 
 use super::Claims;
 use super::addresses::Addresses;
+use super::claim_values::ClaimValues;
 use crate::routing::Request;
 use crate::routing::guarded::{Evaluation, HeaderValues, Paths, may_be_method};
-use crate::{Authorization, AuthorizationRule, ClaimCondition, PathMatch};
+use crate::{Authorization, AuthorizationRule, PathMatch};
 
 /// Why the authorization rules refuse a request.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
@@ -36,7 +37,7 @@ pub(super) struct Rules {
 
 #[derive(Debug)]
 struct Rule {
-    claims: Vec<ClaimCondition>,
+    claims: Vec<ClaimValues>,
     methods: Vec<String>,
     paths: Paths,
     headers: Vec<HeaderValues>,
@@ -63,8 +64,8 @@ impl Rules {
         may_allow: impl Fn(&str) -> bool,
     ) -> Result<(), Denied> {
         let mut evaluation = Evaluation::new(request);
-        let is_met = |condition: &ClaimCondition| claims.is_some_and(|claims| claims.meet(condition));
-        let is_unknown = |condition: &ClaimCondition| {
+        let is_met = |condition: &ClaimValues| claims.is_some_and(|claims| claims.meet(condition));
+        let is_unknown = |condition: &ClaimValues| {
             claims.map_or(self.inherits_identity, |claims| claims.is_left_out(&condition.name))
                 || may_deny(&condition.name)
         };
@@ -122,7 +123,7 @@ fn compile(
         let place = format!("authorization.{field}[{index}]");
         let headers = rule.headers.iter().map(|header| HeaderValues::new(&header.name, &header.any_of));
         Ok(Rule {
-            claims: rule.claims.clone(),
+            claims: rule.claims.iter().map(ClaimValues::new).collect(),
             methods: rule.methods.clone(),
             paths: paths(&rule.paths).map_err(|error| format!("{place}.paths: {error}"))?,
             headers: headers

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use serde_json::{Map, Value};
 use smol_str::SmolStr;
 
-use crate::{ClaimComparison, ClaimCondition};
+use super::claim_values::ClaimValues;
 
 /// What authentication has verified about a client.
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -105,20 +105,8 @@ impl Claims {
 
     /// Returns whether the claim, an item of its list or a key of its object matches one of the values. `scope` and `scp` are lists
     /// of words.
-    pub(super) fn meet(&self, condition: &ClaimCondition) -> bool {
-        let is_wanted = |text: &str| {
-            condition.any_of.iter().map(String::as_str).any(|wanted| match condition.comparison {
-                ClaimComparison::Exact => text == wanted,
-                ClaimComparison::Prefix => text.starts_with(wanted),
-                ClaimComparison::Suffix => text.ends_with(wanted),
-                ClaimComparison::Wildcard => match (wanted.starts_with('*'), wanted.ends_with('*')) {
-                    (true, true) => text.contains(wanted.trim_matches('*')),
-                    (true, false) => text.ends_with(wanted.trim_matches('*')),
-                    (false, true) => text.starts_with(wanted.trim_matches('*')),
-                    (false, false) => text == wanted,
-                },
-            })
-        };
+    pub(super) fn meet(&self, condition: &ClaimValues) -> bool {
+        let is_wanted = |text: &str| condition.matches(text);
         if let Kind::Subject(subject) = &self.0 {
             return condition.name == "sub" && is_wanted(subject);
         }

@@ -2,6 +2,7 @@
 
 mod addresses;
 mod authorization;
+mod claim_values;
 mod claims;
 mod csrf;
 mod email;

@@ -21,9 +21,6 @@ use super::{Candidate, Request};
 /// Buckets with at most this many candidates are scanned rather than indexed, unless a path has escapes.
 const MAX_SCANNED: usize = 4;
 
-/// From this many regular expressions on, an index of them is faster than trying one after another.
-const MIN_REGEX_SET: usize = 16;
-
 /// The steps that it takes to compare a decoded path.
 const COMPARISON: usize = 4;
 
@@ -221,7 +218,7 @@ fn regex_set<A>(run: &[Candidate<A>]) -> Option<RegexSet> {
         PathCondition::RegularExpression(pattern) => Some(pattern),
         PathCondition::Exact(_) | PathCondition::Prefix(_) => None,
     });
-    (run.len() >= MIN_REGEX_SET).then(|| RegexSet::new(&patterns.collect::<Vec<_>>()))
+    RegexSet::of_many(patterns)
 }
 
 fn of_run<'a, A>(candidates: &'a [Candidate<A>], run: &Run) -> &'a [Candidate<A>] {

@@ -11,7 +11,7 @@ use super::candidate::PathCondition;
 use super::header::{self, HeaderCondition, Value};
 use super::query::{self, QueryCondition};
 use super::readings::{Readings, decoded};
-use super::regex::RegexCompiler;
+use super::regex::{RegexCompiler, RegexSet};
 use super::scan::Scan;
 use super::{Request, check_regex};
 use crate::spelling::is_same;
@@ -34,7 +34,10 @@ pub(crate) struct Match {
 #[derive(Debug)]
 pub(crate) struct HeaderValues {
     name: HeaderName,
-    any_of: Vec<Value>,
+    exact: Vec<Value>,
+    expressions: Vec<Value>,
+    /// The index of a long list of expressions, such as one of bots.
+    set: Option<RegexSet>,
 }
 
 /// The evaluation of conditions (`'c`) for a request (`'r`), which share one budget. Does not allocate for ordinary requests.
@@ -148,14 +151,22 @@ impl HeaderValues {
             any_of.push(HeaderCondition::new(&wanted, &mut compiler).value);
         }
         let name = HeaderName::try_from(name).map_err(|_| format!("`{name}` is not the name of a header"))?;
-        Ok(Self { name, any_of })
+        let set = RegexSet::of_many(any_of.iter().filter_map(Value::pattern));
+        let (expressions, exact) = any_of.into_iter().partition(|value| value.pattern().is_some());
+        Ok(Self { name, exact, expressions, set })
     }
 
     /// Returns whether a text is one of the values, or `undecided` if the limits of routing leave that open.
     fn contain(&self, text: &[u8], scan: &mut Scan<'_, '_>, undecided: bool) -> bool {
-        self.any_of
-            .iter()
-            .any(|value| decided(scan, |scan| value.matches(text, &mut scan.budget)).unwrap_or(undecided))
+        let set = self.set.as_ref().filter(|_| !scan.budget.is_exhausted());
+        let positions = set.and_then(|set| set.candidates(text, &mut scan.budget));
+        let mut holds =
+            |value: &Value| decided(scan, |scan| value.matches(text, &mut scan.budget)).unwrap_or(undecided);
+        self.exact.iter().any(&mut holds)
+            || match positions {
+                Some(positions) => positions.into_iter().any(|position| holds(&self.expressions[position])),
+                None => self.expressions.iter().any(holds),
+            }
     }
 
     /// Returns whether the header is absent and `Connection` names it. That is how a client gets the header of a proxy removed.

@@ -28,6 +28,14 @@ impl Value {
         }
     }
 
+    /// Returns the expression, if it is one.
+    pub(super) fn pattern(&self) -> Option<&Pattern> {
+        match self {
+            Self::Exact(_) => None,
+            Self::RegularExpression(pattern) => Some(pattern),
+        }
+    }
+
     #[inline]
     pub(super) fn matches(&self, value: &[u8], budget: &mut Budget) -> bool {
         match self {

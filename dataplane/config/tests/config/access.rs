@@ -126,6 +126,32 @@ fn path_that_is_too_long_for_an_expression_counts_against_the_request() {
     assert!(long.with(|it| denying.authorize(it, None, None).is_err()));
 }
 
+#[test]
+fn long_list_of_header_values_finds_each_of_them_and_nothing_else() {
+    let mut values = vec![path("Exact", "curl"), path("RegularExpression", "[0-9]")];
+    values.extend((0..1000).map(|index| path("RegularExpression", &format!("(?i).*bot-{index}/.*"))));
+    values.push(path("Exact", "wget"));
+    let rules = json!([{ "headers": [{ "name": "user-agent", "anyOf": values }] }]);
+    let [allowing, denying] =
+        ["allow", "deny"].map(|field| checks(json!({ "authorization": { field: rules } })));
+    let long = "a".repeat(10_000).leak();
+    for (agent, is_allowed, is_denied) in [
+        ("curl", true, true),
+        ("wget", true, true),
+        ("7", true, true),
+        ("bot-0/1", true, true),
+        ("Mozilla/5.0 (BOT-999/2.1)", true, true),
+        ("Mozilla/5.0 (bot-1000/2.1)", false, false),
+        ("", false, false),
+        (long, false, true),
+    ] {
+        let request = ask("GET", "/", &[("user-agent", agent)]);
+        let passes =
+            [&allowing, &denying].map(|checks| request.with(|it| checks.authorize(it, None, None).is_ok()));
+        assert_eq!(passes, [is_allowed, !is_denied], "{agent:.30}");
+    }
+}
+
 /// Returns addresses that are often near each other, and at the ends of their family.
 fn address() -> impl Strategy<Value = IpAddr> {
     (any::<bool>(), any::<bool>(), 0..16u8).prop_map(|(is_v4, is_high, low)| {
@@ -188,6 +214,27 @@ proptest! {
         let longest = |networks: &Vec<IpNet>| networks.iter().filter(|it| it.contains(&client)).map(IpNet::prefix_len).max();
         let expected = allow.as_ref().map_or(longest(&deny).is_none(), |allow| longest(allow) > longest(&deny));
         prop_assert_eq!(checks.admits_address(client), expected);
+    }
+
+    #[test]
+    fn list_of_claim_values_decides_as_plain_comparisons_do(values in vec("\\*?[aé*]{0,3}\\*?", 1..6), subject in "[aé*]{0,5}") {
+        let wildcard = |value: &str| match (value.starts_with('*'), value.trim_matches('*'), value.ends_with('*')) {
+            (true, text, true) => subject.contains(text),
+            (true, text, false) => subject.ends_with(text),
+            (false, text, true) => subject.starts_with(text),
+            (false, text, false) => subject == text,
+        };
+        for (comparison, expected) in [
+            ("exact", values.contains(&subject)),
+            ("prefix", values.iter().any(|it| subject.starts_with(it))),
+            ("suffix", values.iter().any(|it| subject.ends_with(it))),
+            ("wildcard", values.iter().any(|it| wildcard(it))),
+        ] {
+            let claim = json!({ "name": "sub", "anyOf": values, "comparison": comparison });
+            let checks = checks(json!({ "authorization": { "allow": [{ "claims": [claim] }] } }));
+            let verdict = ask("GET", "/", &[]).with(|it| checks.authorize(it, Some(&Claims::of_subject(&subject)), None));
+            prop_assert_eq!(verdict.is_ok(), expected, "{}", comparison);
+        }
     }
 
     #[test]

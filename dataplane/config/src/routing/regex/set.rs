@@ -11,8 +11,11 @@ use super::literals::{Trigram, trigrams};
 use super::{MAX_TEXT, Pattern};
 use crate::routing::budget::Budget;
 
+/// From this many expressions on, an index of them is faster than trying one after another.
+const MIN_INDEXED: usize = 16;
+
 /// An index of expressions by their positions in a list.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(in crate::routing) struct RegexSet {
     groups: HashMap<Trigram, Vec<usize>, RandomState>,
     /// Those that require no trigram.
@@ -20,8 +23,14 @@ pub(in crate::routing) struct RegexSet {
 }
 
 impl RegexSet {
+    /// Indexes expressions, if there are enough of them.
+    pub(in crate::routing) fn of_many<'p>(patterns: impl Iterator<Item = &'p Pattern>) -> Option<Self> {
+        let patterns = Vec::from_iter(patterns);
+        (patterns.len() >= MIN_INDEXED).then(|| Self::new(&patterns))
+    }
+
     /// Indexes expressions. Unsupported ones are left out, since they match nothing.
-    pub(in crate::routing) fn new(patterns: &[&Pattern]) -> Self {
+    fn new(patterns: &[&Pattern]) -> Self {
         let supported = patterns.iter().enumerate();
         let supported = supported.filter_map(|(at, it)| Some((at, &it.compiled.as_ref()?.required.trigrams)));
         let mut counts: HashMap<Trigram, usize, RandomState> = HashMap::default();
