@@ -3,7 +3,7 @@
 //! A message is written as always, with names in lower case. Since case does not change their length, they are then overwritten in
 //! place, and no other code has to know.
 
-use std::collections::{HashMap, VecDeque};
+use std::cmp::Ordering;
 
 use bytes::Bytes;
 use http::request::Parts;
@@ -14,6 +14,9 @@ use crate::codec::RequestHeader;
 #[derive(Clone)]
 pub(super) struct ReceivedCase(pub(super) Bytes);
 
+/// More headers than a browser sends.
+const USUAL_HEADERS: usize = 32;
+
 /// Returns the head of a request as it was received, if names keep their case in the request and in its response.
 #[inline]
 pub(crate) fn of(request: &Parts) -> Option<&[u8]> {
@@ -22,18 +25,37 @@ pub(crate) fn of(request: &Parts) -> Option<&[u8]> {
 
 /// Spells the names in the lines of `written` like those in the lines of `received`, each repetition of a name like the same
 /// repetition there. Names that were not received get a capital letter at the start of each word.
-#[cold]
 pub(crate) fn restore(written: &mut [u8], received: &[u8]) {
-    let mut spellings: HashMap<Vec<u8>, VecDeque<&[u8]>> = HashMap::new();
-    for name in received.split(|byte| *byte == b'\n').filter_map(|line| Some(&line[..name_length(line)?])) {
-        spellings.entry(name.to_ascii_lowercase()).or_default().push_back(name);
+    restore_except(written, received, &[]);
+}
+
+/// Does what [`restore`] does, but spells the names in `fixed` as they are there.
+#[inline(never)]
+fn restore_except(written: &mut [u8], received: &[u8], fixed: &[&str]) {
+    // Each with the number of times that it was used, which only the first of equal names counts.
+    let mut spellings = Vec::with_capacity(USUAL_HEADERS);
+    let mut rest = received;
+    while let Some(line) = rest.split_off(..line_length(rest)).filter(|line| !line.is_empty()) {
+        spellings.extend(name_length(line).map(|length| (&line[..length], 0)));
     }
-    for line in written.split_mut(|byte| *byte == b'\n') {
+    // The sort is stable, so repetitions keep their order.
+    spellings.sort_by(|one, other| compare(one.0, other.0));
+
+    let mut rest = written;
+    while let Some(line) = rest.split_off_mut(..line_length(rest)).filter(|line| !line.is_empty()) {
         let Some(length) = name_length(line) else { continue };
         let name = &mut line[..length];
-        match spellings.get_mut(&*name).and_then(VecDeque::pop_front) {
-            Some(spelling) => name.copy_from_slice(spelling),
-            None => capitalize(name),
+        if let Some(fixed) = fixed.iter().find(|fixed| fixed.as_bytes().eq_ignore_ascii_case(name)) {
+            name.copy_from_slice(fixed.as_bytes());
+            continue;
+        }
+        let first = spellings.partition_point(|(other, _)| compare(other, name).is_lt());
+        match spellings.get(first).and_then(|(_, used)| spellings.get(first + used)) {
+            Some((spelling, _)) if spelling.eq_ignore_ascii_case(name) => {
+                name.copy_from_slice(spelling);
+                spellings[first].1 += 1;
+            }
+            _ => capitalize(name),
         }
     }
 }
@@ -47,7 +69,6 @@ pub(crate) fn prefer(request: &mut RequestHeader, lines: &str) {
 
 /// Does what [`restore`] does for the head of a request, except for the names whose spelling a client must not choose. A backend that
 /// compares names exactly would overlook `content-LENGTH` and take the body for the next request, or overlook who the client is.
-#[cold]
 pub(crate) fn restore_request(written: &mut [u8], received: &[u8]) {
     const FIXED: [&str; 11] = [
         "Client-Cert",
@@ -62,14 +83,18 @@ pub(crate) fn restore_request(written: &mut [u8], received: &[u8]) {
         "X-Forwarded-Proto",
         "X-Real-IP",
     ];
-    restore(written, received);
-    for line in written.split_mut(|byte| *byte == b'\n') {
-        let Some(length) = name_length(line) else { continue };
-        let name = &mut line[..length];
-        if let Some(fixed) = FIXED.iter().find(|fixed| fixed.as_bytes().eq_ignore_ascii_case(name)) {
-            name.copy_from_slice(fixed.as_bytes());
-        }
-    }
+    restore_except(written, received, &FIXED);
+}
+
+/// Orders names without regard to case. Their lengths decide most comparisons.
+fn compare(one: &[u8], other: &[u8]) -> Ordering {
+    let lower = u8::to_ascii_lowercase;
+    one.len().cmp(&other.len()).then_with(|| one.iter().map(lower).cmp(other.iter().map(lower)))
+}
+
+/// Returns the length of the first line, with its line feed.
+fn line_length(text: &[u8]) -> usize {
+    memchr::memchr(b'\n', text).map_or(text.len(), |at| at + 1)
 }
 
 /// Returns the length of the name in a line; `None` for other lines than those of headers, such as the first one.
