@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use foldhash::HashSet;
 use postern_config::PathMatch;
-use postern_config::routing::compiled::PathCondition;
+use postern_config::routing::compiled::{PathCondition, parse};
 use postern_config::routing::{Candidate, check_regex};
 use regex_syntax::escape;
+use regex_syntax::hir::{Class, Hir, HirKind};
 
 use crate::Obstacle;
 use crate::automaton::{Automata, Automaton, Domain, readable};
@@ -163,10 +164,32 @@ pub struct Plain {
     pub also: Option<String>,
 }
 
+/// Returns whether every match has a character of a class with several letters or digits, as in `/users/[^/]+`. The expression then
+/// has several shortest matches, where an exact path or a prefix has one.
+fn needs_a_choice(expression: &Hir) -> bool {
+    match expression.kind() {
+        HirKind::Class(Class::Bytes(class)) => {
+            let bytes = class.iter().flat_map(|range| range.start()..=range.end());
+            bytes.filter(u8::is_ascii_alphanumeric).nth(1).is_some()
+        }
+        HirKind::Repetition(repeated) => repeated.min > 0 && needs_a_choice(&repeated.sub),
+        HirKind::Capture(group) => needs_a_choice(&group.sub),
+        HirKind::Concat(parts) => parts.iter().any(needs_a_choice),
+        _ => false,
+    }
+}
+
 /// Returns an exact or prefix match that can replace a regular expression, or `None` if there is none. It may match one extra
 /// path: `/api/.*` becomes the prefix `/api`, which also matches `/api` itself.
 pub fn plain_path(expression: &str) -> Option<Plain> {
     check_regex(expression).ok()?;
+    // The automata take a millisecond, and most expressions have such a part. Before the first literal, it may match the one slash
+    // that begins each path.
+    if let HirKind::Concat(parts) = parse(expression).ok()?.kind()
+        && parts.iter().skip_while(|part| !matches!(part.kind(), HirKind::Literal(_))).any(needs_a_choice)
+    {
+        return None;
+    }
     let mut automata = Automata::default();
     let all = automata.of(PATHS, [expression.to_owned()].into()).ok()?;
     let path = all.classes.iter().find(|class| class.matching.contains(expression))?.text.as_str();

@@ -70,6 +70,11 @@ fn expressions_for_a_path_or_what_is_below_are_plain() {
         ("/api.*", None),
         ("/a|/b", None),
         ("/users/[0-9]+", None),
+        (".+", prefix("/", None)),
+        ("[^a]api(/.*)?", prefix("/api", None)),
+        ("/api(/[^/]*)*", prefix("/api", None)),
+        ("/api[/?].*", prefix("/api", Some("/api"))),
+        ("/api(/.+|/)?", prefix("/api", None)),
         ("(", None),
         ("x", None),
     ] {
