@@ -86,9 +86,13 @@ impl Counts {
 
 /// Returns the counts in a text of OpenMetrics. Lines that it does not understand are skipped.
 pub fn parse(text: &str) -> BTreeMap<RuleKey, Counts> {
-    let mut rules = BTreeMap::new();
+    let mut by_labels = BTreeMap::new();
     for line in text.lines() {
-        add_sample(&mut rules, line);
+        add_sample(&mut by_labels, line);
+    }
+    let mut rules = BTreeMap::<RuleKey, Counts>::new();
+    for ((route, rule), counts) in by_labels {
+        rules.entry((route.parse().ok(), rule.parse().ok())).or_default().add(&counts);
     }
     // A request can count twice, since a backend can send both an HTTP error and a gRPC status.
     for counts in rules.values_mut() {
@@ -108,18 +112,20 @@ pub fn unhealthy(text: &str) -> BTreeMap<String, u64> {
         .collect()
 }
 
-fn add_sample(rules: &mut BTreeMap<RuleKey, Counts>, line: &str) -> Option<()> {
+/// Adds a line to the counts of its labels `route` and `rule`, which are parsed later, since a rule has dozens of lines.
+fn add_sample<'t>(rules: &mut BTreeMap<(&'t str, &'t str), Counts>, line: &'t str) -> Option<()> {
     let (part, rest) =
         FAMILIES.iter().chain(&[CACHE]).find_map(|family| line.strip_prefix(family))?.split_once('{')?;
     // No value of these labels has a quote or a comma. An exemplar may follow the value.
     let (labels, rest) = rest.split_once("\"} ")?;
     let value: f64 = rest.split(' ').next()?.parse().ok().filter(|value: &f64| value.is_finite())?;
-    let label = |name: &str| {
-        let mut pairs = labels.split("\",").filter_map(|pair| pair.split_once("=\""));
-        pairs.find(|(other, _)| *other == name).map(|(_, value)| value)
-    };
-    let key = (label("route").and_then(|it| it.parse().ok()), label("rule").and_then(|it| it.parse().ok()));
-    let counts = rules.entry(key).or_default();
+    let labels = Vec::from_iter(labels.split(',').filter_map(|pair| {
+        let (name, value) = pair.split_once('=')?;
+        Some((name, value.strip_prefix('"')?.trim_end_matches('"')))
+    }));
+    let label = |name: &str| labels.iter().find(|(other, _)| *other == name).map(|(_, value)| *value);
+    let counts =
+        rules.entry((label("route").unwrap_or_default(), label("rule").unwrap_or_default())).or_default();
     let count_if = |applies: bool| if applies { value as u64 } else { 0 };
     if let Some(status) = label("rpc_response_status_code") {
         if part == "count" {
