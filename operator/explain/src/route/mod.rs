@@ -45,11 +45,12 @@ type Outcome = Result<Explained, GatewayError>;
 pub fn ask(input: &Input, gateway: Option<&ObjectKey>, request: &ExplainRequest) -> Outcome {
     let explained =
         enter(input, gateway, Asked::request(request), |entrance, start| explain(entrance, request, start))?;
-    Ok(if request.lists_candidates {
-        explained.with(unattached::find(input, &request.host))
-    } else {
-        explained
-    })
+    // A route of an unreadable Gateway may take a request that no rule takes.
+    let is_undecided = explained.winner.is_none() && !input.unreadable_gateways().is_empty();
+    if request.lists_candidates || is_undecided {
+        return Ok(explained.with(unattached::find(input, &request.host)));
+    }
+    Ok(explained)
 }
 
 /// Explains a connection or a datagram. Fails if several Gateways could get it, and none of them is named.

@@ -16,44 +16,54 @@ const KUSTOMIZATION: [&str; 2] = ["kustomization.yaml", "kustomization.yml"];
 const MAX_SEARCHED_BYTES: usize = 16 << 20;
 
 /// Files by their [`location`].
-pub struct Tree(BTreeMap<PathBuf, Arc<Source>>);
+pub struct Tree {
+    files: BTreeMap<PathBuf, Arc<Source>>,
+    /// The kustomization of each folder that has one. Few have, so this is much quicker to search than all files.
+    kustomizations: BTreeMap<PathBuf, PathBuf>,
+}
 
 impl Tree {
     /// Indexes files, which are named by their paths.
     pub fn new<'a>(sources: impl Iterator<Item = &'a Arc<Source>>) -> Self {
-        Self(sources.map(|source| (location(Path::new(&source.name)), source.clone())).collect())
+        let files = BTreeMap::from_iter(sources.map(|it| (location(Path::new(&it.name)), it.clone())));
+        let mut kustomizations = BTreeMap::new();
+        for file in files.keys().filter(|file| is_kustomization(file)) {
+            // `.yaml` comes before `.yml`, and counts.
+            kustomizations.entry(file.parent().unwrap_or(file).to_owned()).or_insert_with(|| file.clone());
+        }
+        Self { files, kustomizations }
     }
 
     /// Returns all files with their texts.
     pub fn files(&self) -> impl Iterator<Item = (&Path, &str)> {
-        self.0.iter().map(|(path, source)| (path.as_path(), source.text.as_str()))
+        self.files.iter().map(|(path, source)| (path.as_path(), source.text.as_str()))
     }
 
     /// Returns a file.
     pub fn source(&self, file: &Path) -> Option<&Arc<Source>> {
-        self.0.get(file)
+        self.files.get(file)
     }
 
     /// Returns the text of a file.
     pub fn text(&self, file: &Path) -> Option<&str> {
-        self.0.get(file).map(|source| source.text.as_str())
+        self.files.get(file).map(|source| source.text.as_str())
     }
 
     /// Returns the path of a file as messages show it.
     pub fn name(&self, file: &Path) -> Option<&str> {
-        self.0.get(file).map(|source| source.name.as_str())
+        self.files.get(file).map(|source| source.name.as_str())
     }
 
     /// Parses the YAML documents of a file, with the namespace and the variables in `placement` applied.
     pub fn documents(&self, file: &Path, placement: &Placement) -> Vec<Value> {
-        let source = self.0.get(file).filter(|it| it.text.len() <= MAX_SEARCHED_BYTES);
+        let source = self.files.get(file).filter(|it| it.text.len() <= MAX_SEARCHED_BYTES);
         let placed = source.map(|it| Placed { source: it.clone(), placement: placement.clone() });
         placed.as_ref().map(manifest::documents).unwrap_or_default()
     }
 
     /// Returns the files at any depth below a folder.
     pub fn below<'a>(&'a self, folder: &'a Path) -> impl Iterator<Item = &'a Path> {
-        let later = self.0.range::<Path, _>((Bound::Excluded(folder), Bound::Unbounded));
+        let later = self.files.range::<Path, _>((Bound::Excluded(folder), Bound::Unbounded));
         later.map(|(path, _)| path.as_path()).take_while(move |path| path.starts_with(folder))
     }
 
@@ -64,18 +74,21 @@ impl Tree {
 
     /// Returns the kustomization.yaml of a folder.
     pub fn kustomization(&self, folder: &Path) -> Option<PathBuf> {
-        KUSTOMIZATION.iter().map(|name| folder.join(name)).find(|path| self.0.contains_key(path))
+        self.kustomizations.get(folder).cloned()
     }
 
     /// Returns the folder of the Helm chart of which a file is a template.
     pub fn chart_of<'a>(&self, file: &'a Path) -> Option<&'a Path> {
-        let charts = file.ancestors().filter(|it| it.ends_with("templates")).filter_map(Path::parent);
+        let charts = file
+            .ancestors()
+            .filter(|it| it.file_name() == Some("templates".as_ref()))
+            .filter_map(Path::parent);
         charts.into_iter().find(|chart| self.is_chart(chart))
     }
 
     /// Returns whether a folder is a Helm chart.
     pub fn is_chart(&self, folder: &Path) -> bool {
-        self.0.contains_key(&folder.join("Chart.yaml"))
+        self.files.contains_key(&folder.join("Chart.yaml"))
     }
 
     /// Returns whether a folder has manifests that are deployed as they are.
@@ -96,13 +109,13 @@ impl Tree {
     /// Finds the file that `file` names by a `path` from the top of its repository, like [`Self::folder_from_top`] for folders.
     pub fn file_from_top(&self, file: &Path, path: &str) -> Option<PathBuf> {
         let candidates = file.ancestors().skip(1).map(|top| join(top, path.trim_start_matches('/')));
-        candidates.filter(|candidate| self.0.contains_key(candidate)).last()
+        candidates.filter(|candidate| self.files.contains_key(candidate)).last()
     }
 }
 
 /// Returns whether a file is named like a kustomization.
 pub fn is_kustomization(file: &Path) -> bool {
-    KUSTOMIZATION.iter().any(|name| file.ends_with(name))
+    file.file_name().is_some_and(|name| KUSTOMIZATION.iter().any(|known| name == *known))
 }
 
 /// Returns how many leading names two paths share.

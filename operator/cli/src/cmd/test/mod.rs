@@ -185,12 +185,7 @@ fn judge(input: &Input, file: String, case: &Case) -> Result<Outcome, Failure> {
     let invalid = |error: String| Failure::Unreadable(Message::new(format!("{file}: {error}")));
     let mut request = case.request().map_err(invalid)?;
     request.lists_candidates = false;
-    let mut explained = route::ask(input, case.gateway.as_ref(), &request)?;
-    // Only the slower explanation says whether a route of an unreadable Gateway may take the request.
-    if explained.winner.is_none() && !input.unreadable_gateways().is_empty() {
-        request.lists_candidates = true;
-        explained = route::ask(input, case.gateway.as_ref(), &request)?;
-    }
+    let explained = route::ask(input, case.gateway.as_ref(), &request)?;
     let mut differences = case.expect.differences(&request, &explained);
     let gaps = gaps::of(input, Question::Requests(request.host.parse().ok().as_ref()));
     differences.extend(gaps.first().map(|gap| Difference {
