@@ -38,6 +38,13 @@ class Case:
     measure: Callable[[Path, Path], float]
 
 
+@dataclass
+class Edit:
+    file: str
+    old: str
+    new: str
+
+
 def children_seconds() -> float:
     usage = resource.getrusage(resource.RUSAGE_CHILDREN)
     return usage.ru_utime + usage.ru_stime
@@ -65,18 +72,21 @@ def seconds_at_rest(process: int) -> float:
             return now
 
 
-def server(name: str, manifests: str, *, is_reload: bool) -> Case:
+def server(name: str, manifests: str, edit: Edit | None = None) -> Case:
+    """Measures the reload after an edit, or else the start."""
+
     def measure(postern: Path, folder: Path) -> float:
-        log, edited = folder / "serve.log", folder / manifests / inputs.team(0) / "app0.yaml"
+        log = folder / "serve.log"
         log.write_text("")
         arguments = [postern, "serve", "-f", manifests, "--bind=80=127.0.0.1:0"]
         with running(arguments, stdout=log, stderr=log, cwd=folder) as process:
             wait_until("postern serve", lambda: "http://127.0.0.1:" in log.read_text(), 600, log=log)
             started = seconds_at_rest(process.pid)
-            if not is_reload:
+            if not edit:
                 return started
+            edited = folder / manifests / edit.file
             original = edited.read_text()
-            edited.write_text(original.replace(inputs.host(0), "edited.test"))
+            edited.write_text(original.replace(edit.old, edit.new))
             wait_until("the reload", lambda: "reloading" in log.read_text(), 600, log=log)
             spent = seconds_at_rest(process.pid) - started
         edited.write_text(original)
@@ -102,9 +112,11 @@ def cases() -> list[Case]:
         command("replay, 10,000 lines", "replay access.log -f own_host --against ingress --log-scheme http"),
         command("from-ingress", "from-ingress -f ingress", 1),
     ]
+    new_host = Edit(f"{inputs.team(0)}/app0.yaml", inputs.host(0), "edited.test")
     for shape, application in SHAPES.items():
-        found.append(server(f"serve, {shape}: start", application.__name__, is_reload=False))
-        found.append(server(f"serve, {shape}: reload", application.__name__, is_reload=True))
+        found.append(server(f"serve, {shape}: start", application.__name__))
+        found.append(server(f"serve, {shape}: reload", application.__name__, new_host))
+    found.append(server("serve, an edit makes all expressions invalid", "one_file", Edit("all.yaml", "[0-9]+", "[0-9+")))
     return found
 
 
@@ -112,6 +124,8 @@ def write_inputs(folder: Path, size: int) -> None:
     for application in [*SHAPES.values(), inputs.ingress]:
         inputs.write_manifests(folder / application.__name__, size, application)
     inputs.write_manifests(folder / "changed", size, lambda it: inputs.own_host(it).replace(inputs.host(0), "new.test"))
+    (folder / "one_file").mkdir()
+    (folder / "one_file" / "all.yaml").write_text("---\n".join([inputs.GATEWAY, *map(inputs.expression, range(size))]))
     inputs.write_requests(folder / "requests.json", size, 100)
     inputs.write_proofs(folder / "proof.json", size, 1)
     inputs.write_proofs(folder / "proofs.json", size, 100)
