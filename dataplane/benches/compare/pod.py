@@ -17,7 +17,7 @@ from rigs import running, wait_until
 # The kind of resource for each field of a configuration that the scenarios use.
 KINDS = {
     "listeners": "listener", "routes": "route", "backends": "backend", "certificates": "certificate", "balancing": "balancing",
-    "trafficPolicies": "traffic-policy", "listenerPolicies": "listener-policies",
+    "trafficPolicies": "traffic-policy", "listenerPolicies": "listener-policies", "identityHeaders": "identity-headers",
     "rateLimitPolicies": "rate-limit-policy", "listenerLimits": "listener-limits", "http3": "http3", "layer4Routes": "layer4-route",
 }
 # Seconds that `postern serve` may take to start.
