@@ -39,3 +39,15 @@ fn unread_bytes_of_an_accepted_connection_are_counted() {
     assert!((0..10).any(|_| Sockets::new(&[address], &[]).queued() == 1000));
     assert_eq!(Sockets::new(&[], &[]).queued(), 0);
 }
+
+/// One such size would tell the data plane that its memory is full.
+#[test]
+fn sizes_that_the_kernel_has_read_during_a_change_are_not_counted() {
+    let table = "sl local_address rem_address st tx_queue rx_queue
+        0: 0100007F:97CC 0100007F:BB61 02 73938C0A:00000000
+        1: 0100007F:9C26 0100007F:BB61 02 00000000:2F677F05
+        2: 0100007F:81E6 0100007F:BB61 01 FFFFFF9C:00000001
+        3: 0100007F:8DEC 0100007F:BB61 01 00000010:00000100";
+    let all = Queues::in_table(table, |_, _| true);
+    assert_eq!(all.iter().map(|queues| queues.sending + queues.unread).sum::<usize>(), 0x111);
+}

@@ -12,6 +12,9 @@ pub struct Queues {
     pub unread: usize,
 }
 
+/// The state of a socket that is connecting. Its sequence numbers are being set, so the table can show any size for its queues.
+const SYN_SENT: &str = "02";
+
 impl Queues {
     /// Returns those of the IPv4 socket with these addresses. Panics if there is none.
     pub fn of(local: SocketAddr, peer: SocketAddr) -> Self {
@@ -25,15 +28,23 @@ impl Queues {
     /// The kernel's table is no snapshot. While other sockets come and go, one may be missed, but none is returned twice.
     pub fn all(is_wanted: impl Fn(&str, &str) -> bool) -> Vec<Self> {
         let table = std::fs::read_to_string("/proc/net/tcp").expect("the kernel's table of sockets");
-        let bytes = |text| usize::from_str_radix(text, 16).expect("a number");
+        Self::in_table(&table, is_wanted)
+    }
+
+    /// Returns the same for a text of `/proc/net/tcp`.
+    pub fn in_table(table: &str, is_wanted: impl Fn(&str, &str) -> bool) -> Vec<Self> {
+        // The kernel subtracts two sequence numbers without a lock, so a size can be negative.
+        let bytes = |text| {
+            usize::try_from(u32::from_str_radix(text, 16).expect("a number").cast_signed()).unwrap_or(0)
+        };
         // A line has a number, the two addresses, the state, and `SEND:RECEIVE`.
         let sockets = table.lines().skip(1).filter_map(|line| {
             let mut fields = line.split_ascii_whitespace().skip(1);
-            let (local, peer) = (fields.next()?, fields.next()?);
-            if !is_wanted(local, peer) {
+            let (local, peer, state) = (fields.next()?, fields.next()?, fields.next()?);
+            if state == SYN_SENT || !is_wanted(local, peer) {
                 return None;
             }
-            let (sending, unread) = fields.nth(1)?.split_once(':')?;
+            let (sending, unread) = fields.next()?.split_once(':')?;
             Some(([local, peer], Self { sending: bytes(sending), unread: bytes(unread) }))
         });
         sockets.collect::<HashMap<_, _>>().into_values().collect()
