@@ -1,9 +1,10 @@
 //! The values of a condition on a claim, indexed so that a token with many groups is checked quickly against a long list.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::HashSet;
 
 use foldhash::fast::RandomState;
 
+use crate::routing::lengths::Lengths;
 use crate::{ClaimComparison, ClaimCondition};
 
 /// A compiled [`ClaimCondition`].
@@ -21,7 +22,7 @@ pub(super) struct ClaimValues {
 #[derive(Debug, Default)]
 struct Texts {
     all: HashSet<String, RandomState>,
-    lengths: BTreeSet<usize>,
+    lengths: Lengths,
 }
 
 impl ClaimValues {
@@ -63,7 +64,6 @@ impl Texts {
 
     /// Returns whether one of the texts is the `piece` of `text` that has its length.
     fn has_piece<'t>(&self, text: &str, piece: impl Fn(usize) -> Option<&'t str>) -> bool {
-        let lengths = self.lengths.iter().copied().take_while(|length| *length <= text.len());
-        lengths.filter_map(piece).any(|piece| self.all.contains(piece))
+        self.lengths.descending_from(text.len()).filter_map(piece).any(|piece| self.all.contains(piece))
     }
 }

@@ -40,6 +40,10 @@ pub(crate) struct HeaderValues {
     set: Option<RegexSet>,
 }
 
+/// Up to this many bytes of a text for each expression of a list, the list's index is used. The index reads the whole text, while
+/// most expressions stop at its first bytes.
+const INDEXED_BYTES: usize = 8;
+
 /// The evaluation of conditions (`'c`) for a request (`'r`), which share one budget. Does not allocate for ordinary requests.
 pub(crate) struct Evaluation<'c, 'r> {
     request: Request<'r>,
@@ -158,7 +162,8 @@ impl HeaderValues {
 
     /// Returns whether a text is one of the values, or `undecided` if the limits of routing leave that open.
     fn contain(&self, text: &[u8], scan: &mut Scan<'_, '_>, undecided: bool) -> bool {
-        let set = self.set.as_ref().filter(|_| !scan.budget.is_exhausted());
+        let is_worth_it = text.len() <= INDEXED_BYTES * self.expressions.len() && !scan.budget.is_exhausted();
+        let set = self.set.as_ref().filter(|_| is_worth_it);
         let positions = set.and_then(|set| set.candidates(text, &mut scan.budget));
         let mut holds =
             |value: &Value| decided(scan, |scan| value.matches(text, &mut scan.budget)).unwrap_or(undecided);

@@ -2,13 +2,13 @@
 
 /// A set of lengths.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Lengths {
+pub(crate) struct Lengths {
     /// A bit for each length.
     words: Vec<u64>,
 }
 
 impl Lengths {
-    pub(super) fn insert(&mut self, length: usize) {
+    pub(crate) fn insert(&mut self, length: usize) {
         let word = length / 64;
         if self.words.len() <= word {
             self.words.resize(word + 1, 0);
@@ -18,7 +18,7 @@ impl Lengths {
 
     /// Returns the lengths up to and including `max`, from the largest.
     #[inline]
-    pub(super) fn descending_from(&self, max: usize) -> impl Iterator<Item = usize> {
+    pub(crate) fn descending_from(&self, max: usize) -> impl Iterator<Item = usize> {
         let (last, bit) = (max / 64, max % 64);
         let words = self.words.iter().enumerate().take(last + 1).rev();
         words.flat_map(move |(at, &word)| {

@@ -30,7 +30,7 @@ mod header;
 mod host;
 mod ingresses;
 mod layer4;
-mod lengths;
+pub(crate) mod lengths;
 mod method;
 pub mod path;
 mod query;

@@ -152,6 +152,21 @@ fn long_list_of_header_values_finds_each_of_them_and_nothing_else() {
     }
 }
 
+#[test]
+fn long_header_passes_many_short_lists_that_deny_other_values() {
+    let rule = |rule: usize| {
+        let values = (0..16).map(|index| path("RegularExpression", &format!("team{rule}=user{index}.*")));
+        json!({ "headers": [{ "name": "cookie", "anyOf": Vec::from_iter(values) }] })
+    };
+    let checks = checks(json!({ "authorization": { "deny": Vec::from_iter((0..64).map(rule)) } }));
+    for (start, expected) in [("session=", true), ("team63=user15", false)] {
+        let cookie = format!("{start}{}", "a".repeat(8000)).leak();
+        let passes =
+            ask("GET", "/", &[("cookie", cookie)]).with(|it| checks.authorize(it, None, None).is_ok());
+        assert_eq!(passes, expected, "{start}");
+    }
+}
+
 /// Returns addresses that are often near each other, and at the ends of their family.
 fn address() -> impl Strategy<Value = IpAddr> {
     (any::<bool>(), any::<bool>(), 0..16u8).prop_map(|(is_v4, is_high, low)| {
