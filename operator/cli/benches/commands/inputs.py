@@ -6,6 +6,8 @@ from pathlib import Path
 
 # A team has a namespace of its own, with this many applications.
 TEAM_SIZE = 20
+# The application that gets the timed requests. It exists at each size, and its name is sorted after most others.
+REQUESTED = 9
 GATEWAY = """\
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
@@ -122,6 +124,16 @@ spec:
 
 def expression(index: int) -> str:
     return service(f"app{index}", team(index)) + route(index, team(index), host(index), "/v[0-9]+/.*", "RegularExpression")
+
+
+def shared_expression(index: int) -> str:
+    return service(f"app{index}", team(index)) + route(index, team(index), host(0), f"/v[0-9]+/app{index}/.*", "RegularExpression")
+
+
+def header_match(index: int) -> str:
+    """All routes are in one namespace, so that their names decide in which order they are tried."""
+    match = f'        - headers: [{{name: X-App, value: app{index}}}]\n          path:'
+    return service(f"app{index}", team(0)) + route(index, team(0), host(0), "/").replace("        - path:", match)
 
 
 def invalid_expression(index: int) -> str:

@@ -1,4 +1,4 @@
-"""Measures the CPU time of each command and of `postern serve`, at three sizes. Prints a table, and fails if a goal is missed."""
+"""Measures the CPU time of each command, and of `postern serve` and its requests, at three sizes. Fails if a goal is missed."""
 
 import argparse
 import os
@@ -8,11 +8,14 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
 import inputs
+import policies
+import traffic
 from rigs.processes import running
 from rigs.waiting import Failure, wait_until
 
@@ -20,6 +23,9 @@ from rigs.waiting import Failure, wait_until
 MAX_GROWTH = 15
 # The most that a case may cost in relation to another one, at the largest size.
 MAX_RATIOS = [("diff with a Git revision", "diff of two folders", 1.2), ("test, 100 proofs", "test, 1 proof", 3)]
+REQUESTS = 10_000
+# What `serve` prints for its HTTP listener.
+LISTENING = r"(?m)^http://127\.0\.0\.1:(\d+)"
 SHAPES = {
     "a host for each route": inputs.own_host,
     "one host for all": inputs.shared_host,
@@ -61,38 +67,79 @@ def command(name: str, line: str, code: int = 0) -> Case:
     return Case(name, measure)
 
 
+def cpu_seconds(process: int) -> float:
+    return time.clock_gettime((~process << 3) | 2)  # CPUCLOCK_SCHED of another process, as clock_getcpuclockid makes it
+
+
 def seconds_at_rest(process: int) -> float:
     """Waits until a process has stopped working, and returns its CPU time."""
-    clock = (~process << 3) | 2  # CPUCLOCK_SCHED of another process, as clock_getcpuclockid makes it
-    now = time.clock_gettime(clock)
+    now = cpu_seconds(process)
     while True:
         time.sleep(0.5)
-        before, now = now, time.clock_gettime(clock)
+        before, now = now, cpu_seconds(process)
         if now - before < 0.005:
             return now
+
+
+@contextmanager
+def started(postern: Path, folder: Path, options: str) -> Iterator[tuple[int, Path]]:
+    """Runs `postern serve`. Yields its process id and its log, once it listens."""
+    log = folder / "serve.log"
+    log.write_text("")
+    with running([postern, "serve", "--bind=80=127.0.0.1:0", *options.split()], stdout=log, stderr=log, cwd=folder) as process:
+        wait_until("postern serve", lambda: re.search(LISTENING, log.read_text()), 600, log=log)
+        yield process.pid, log
 
 
 def server(name: str, manifests: str, edit: Edit | None = None) -> Case:
     """Measures the reload after an edit, or else the start."""
 
     def measure(postern: Path, folder: Path) -> float:
-        log = folder / "serve.log"
-        log.write_text("")
-        arguments = [postern, "serve", "-f", manifests, "--bind=80=127.0.0.1:0"]
-        with running(arguments, stdout=log, stderr=log, cwd=folder) as process:
-            wait_until("postern serve", lambda: "http://127.0.0.1:" in log.read_text(), 600, log=log)
-            started = seconds_at_rest(process.pid)
+        with started(postern, folder, f"-f {manifests}") as (process, log):
+            before = seconds_at_rest(process)
             if not edit:
-                return started
+                return before
             edited = folder / manifests / edit.file
             original = edited.read_text()
             edited.write_text(original.replace(edit.old, edit.new))
             wait_until("the reload", lambda: "reloading" in log.read_text(), 600, log=log)
-            spent = seconds_at_rest(process.pid) - started
+            spent = seconds_at_rest(process) - before
         edited.write_text(original)
         return spent
 
     return Case(name, measure)
+
+
+def requests(name: str, options: str, path: str = "/", headers: dict[str, str] | None = None) -> Case:
+    """Measures requests for one application. Without `Host` among the headers, they have the application's own."""
+
+    def measure(postern: Path, folder: Path) -> float:
+        service = f"{inputs.team(inputs.REQUESTED)}/app{inputs.REQUESTED}"
+        with traffic.backend() as url, started(postern, folder, f"{options} --backend={service}={url}") as (process, log):
+            port = int(re.findall(LISTENING, log.read_text())[0])
+            before = seconds_at_rest(process)
+            traffic.send(port, path, {"Host": inputs.host(inputs.REQUESTED), **(headers or {})}, REQUESTS)
+            return cpu_seconds(process) - before
+
+    return Case(f"{REQUESTS:,} requests, {name}", measure)
+
+
+def request_cases() -> list[Case]:
+    application, shared = f"app{inputs.REQUESTED}", {"Host": inputs.host(0)}
+    ingress = "-f ingress --bind=443=127.0.0.1:0"
+    return [
+        requests("hosts", "-f own_host"),
+        requests("hosts, with `--ui`", "-f own_host --ui"),
+        requests("paths", "-f shared_host", f"/{application}", shared),
+        requests("expressions on one host", "-f shared_expression", f"/v1/{application}/", shared),
+        requests("header matches on one path", "-f header_match", headers={**shared, "X-App": application}),
+        requests("denied networks", "-f own_host -f networks.yaml"),
+        requests("denied header expressions", "-f own_host -f bots.yaml"),
+        requests("API keys", "-f own_host -f keys.yaml", headers={"X-API-Key": policies.api_key(inputs.REQUESTED)}),
+        requests("allowed groups", "-f own_host -f claims.yaml", headers={"Authorization": policies.bearer()}),
+        requests("Ingresses", f"{ingress} --ingress"),
+        requests("Ingresses with `--ingress-drop-in`", f"{ingress} --ingress-drop-in"),
+    ]
 
 
 def cases() -> list[Case]:
@@ -103,6 +150,7 @@ def cases() -> list[Case]:
         command("policy", "policy -f own_host"),
         command("lint", "lint -f own_host"),
         command("lint, one host for all", "lint -f shared_host"),
+        command("lint, expressions on one host", "lint -f shared_expression"),
         command("lint, misspelled Services", "lint -f misspelled_service", 1),
         command("diff of two folders", "diff own_host changed", 1),
         command("diff with a Git revision", "diff HEAD:own_host changed", 1),
@@ -117,15 +165,16 @@ def cases() -> list[Case]:
         found.append(server(f"serve, {shape}: start", application.__name__))
         found.append(server(f"serve, {shape}: reload", application.__name__, new_host))
     found.append(server("serve, an edit makes all expressions invalid", "one_file", Edit("all.yaml", "[0-9]+", "[0-9+")))
-    return found
+    return found + request_cases()
 
 
 def write_inputs(folder: Path, size: int) -> None:
-    for application in [*SHAPES.values(), inputs.ingress]:
+    for application in [*SHAPES.values(), inputs.shared_expression, inputs.header_match, inputs.ingress]:
         inputs.write_manifests(folder / application.__name__, size, application)
     inputs.write_manifests(folder / "changed", size, lambda it: inputs.own_host(it).replace(inputs.host(0), "new.test"))
     (folder / "one_file").mkdir()
     (folder / "one_file" / "all.yaml").write_text("---\n".join([inputs.GATEWAY, *map(inputs.expression, range(size))]))
+    policies.write_all(folder, size)
     inputs.write_requests(folder / "requests.json", size, 100)
     inputs.write_proofs(folder / "proof.json", size, 1)
     inputs.write_proofs(folder / "proofs.json", size, 100)
