@@ -9,6 +9,8 @@ from socketserver import StreamRequestHandler, ThreadingTCPServer
 from rigs.ports import LOOPBACK
 from rigs.waiting import Failure
 
+# The requests on one connection, which are fewer than Postern admits.
+MAX_REQUESTS = 1000
 BODY = b"from the backend"
 BROWSER = "Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36"
 
@@ -34,12 +36,14 @@ def backend() -> Iterator[str]:
 
 
 def send(port: int, path: str, headers: dict[str, str], count: int) -> None:
-    """Sends requests over one connection. Fails unless the backend responds to each."""
+    """Sends requests one after another. Fails unless the backend responds to each."""
     lines = [f"GET {path} HTTP/1.1", *(f"{name}: {value}" for name, value in {"User-Agent": BROWSER, **headers}.items())]
     request = "\r\n".join([*lines, "", ""]).encode()
-    with socket.create_connection((LOOPBACK, port), timeout=60) as connection:
-        for _ in range(count):
-            connection.sendall(request)
-            # Postern writes a response this small at once.
-            if not (response := connection.recv(65536)).endswith(BODY):
-                raise Failure(f"GET {path} has got {response!r}")
+    while count:
+        with socket.create_connection((LOOPBACK, port), timeout=60) as connection:
+            for _ in range(min(count, MAX_REQUESTS)):
+                count -= 1
+                connection.sendall(request)
+                # Postern writes a response this small at once.
+                if not (response := connection.recv(65536)).endswith(BODY):
+                    raise Failure(f"GET {path} has got {response!r}")
