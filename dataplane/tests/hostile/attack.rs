@@ -47,8 +47,7 @@ enum Port {
 /// How long a client waits before it connects again.
 const PAUSE: Duration = Duration::from_millis(20);
 
-/// Returns all attacks. The uploads stand apart from each other, because the allocator keeps freed memory for a second or two,
-/// which would count for the next attack.
+/// Returns all attacks. The uploads stand apart from each other, so that the test seldom has to wait for their memory.
 pub fn all(duration: Duration) -> Vec<Attack> {
     use Limit::{Noticed, Refusals, Series};
     use Port::{BelowTls, Cleartext, Eager, Http2, Tls};

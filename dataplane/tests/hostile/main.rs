@@ -39,7 +39,7 @@ const KEPT_FILES: usize = 24;
 struct Outcome {
     name: &'static str,
     during: Seen,
-    /// While nobody attacked any more, for a quarter as long.
+    /// While nobody attacked any more, for at least a quarter as long.
     afterwards: Seen,
     /// The share of the processors' time that went to other virtual machines during it.
     stolen: f64,
@@ -101,6 +101,10 @@ async fn observe(
     }
     let recovered_after = ended.elapsed();
     sleep(duration / 4).await;
+    // The allocator keeps freed memory for some seconds, which would count for the next attack.
+    while server.measure() > MEMORY_LIMIT / 2 && ended.elapsed() < TIMEOUT {
+        sleep(Duration::from_millis(100)).await;
+    }
     let (afterwards, (peak_memory, peak_sockets)) = (visitors.take(), server.take_peaks());
     Outcome {
         name: attack.name,

@@ -117,9 +117,9 @@ impl Server {
         self.child.open_files()
     }
 
-    /// Measures the memory at once. On a busy machine, the regular measurements may miss a short attack.
-    pub fn measure(&self) {
-        self.meter.measure().expect("a data plane that runs");
+    /// Measures the memory at once, and returns its bytes. On a busy machine, the regular measurements may miss a short attack.
+    pub fn measure(&self) -> u64 {
+        self.meter.measure().expect("a data plane that runs")
     }
 
     /// Returns the most bytes of memory that were in use since the last call: with socket buffers, and in those alone.
