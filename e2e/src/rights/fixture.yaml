@@ -31,7 +31,10 @@ kind: HTTPRoute
 metadata: { name: app }
 spec:
   parentRefs: [{ name: web }]
-  rules: [{ backendRefs: [{ name: app, port: 80 }, { group: gateway.networking.x-k8s.io, kind: XBackend, name: pods }] }]
+  rules:
+    - backendRefs: [{ name: app, port: 80 }, { group: gateway.networking.x-k8s.io, kind: XBackend, name: pods }]
+    - matches: [{ path: { value: /v1 } }]
+      backendRefs: [{ group: inference.networking.k8s.io, kind: InferencePool, name: models }]
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: GRPCRoute
@@ -71,6 +74,14 @@ apiVersion: gateway.networking.x-k8s.io/v1alpha1
 kind: XBackend
 metadata: { name: pods }
 spec: { type: EndpointSelector, endpointSelector: { matchLabels: { app: app } }, port: { number: 3000 } }
+---
+apiVersion: inference.networking.k8s.io/v1
+kind: InferencePool
+metadata: { name: models }
+spec:
+  selector: { matchLabels: { app: app } }
+  targetPorts: [{ number: 3000 }]
+  endpointPickerRef: { name: app, port: { number: 80 } }
 ---
 apiVersion: gateway.networking.x-k8s.io/v1alpha1
 kind: XTelemetryPolicy
